@@ -56,12 +56,15 @@
     <!-- The one that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <logback.version>1.5.38</logback.version>
+    <!-- PageFiles names this version too. -->
+    <lit-html.version>3.3.2</lit-html.version>
 
     <junit.version>6.1.3</junit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <archunit.version>1.5.1</archunit.version>
+    <axe.version>4.10.1</axe.version>
     <jazzer.version>0.30.0</jazzer.version>
     <hipparchus.version>4.0.3</hipparchus.version>
     <zero-allocation-hashing.version>2026.0</zero-allocation-hashing.version>
@@ -224,8 +227,31 @@
         <artifactId>datasketches-java</artifactId>
         <version>${datasketches.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>lit-html</artifactId>
+        <version>${lit-html.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
 
       <!-- Tests and benchmarks only. -->
+      <!-- Only for the script axe.min.js in it. -->
+      <dependency>
+        <groupId>com.deque.html.axe-core</groupId>
+        <artifactId>playwright</artifactId>
+        <version>${axe.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>

@@ -1,6 +1,5 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.Balance;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
@@ -19,19 +18,11 @@ import org.jspecify.annotations.Nullable;
  * The user's keys, counted: how many move from which node to which, and how many modulo would move.
  *
  * @param movement the movement of the keys
- * @param before how they are spread before
- * @param after how they are spread after
  * @param modulo how many of them modulo over the same nodes would move; null where the weights are too odd for it
  * @param keys how many there are
  * @param examples some of those that move, as {@code key (from → to)}
  */
-record KeyCounts(
-        Movement movement,
-        Balance before,
-        Balance after,
-        @Nullable Long modulo,
-        long keys,
-        List<String> examples) {
+record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<String> examples) {
 
     private static final int EXAMPLES = 5;
 
@@ -74,8 +65,6 @@ record KeyCounts(
         KeyCounts counts() {
             return new KeyCounts(
                     keys.movement(),
-                    keys.balanceBefore(),
-                    keys.balanceAfter(),
                     modulo == null ? null : modulo.moved(),
                     keys.keys(),
                     examples.stream().map(Example::text).toList());

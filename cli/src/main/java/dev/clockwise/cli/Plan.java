@@ -10,8 +10,6 @@ import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.agreement.json.PublicAddress;
-import dev.clockwise.cli.page.CountedKeys;
-import dev.clockwise.cli.page.MovementPage;
 import dev.clockwise.movement.CopyMovement;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Spans;
@@ -240,13 +238,5 @@ record Plan(
                 ? "jump gives buckets by a unit of weight, and these weights need another unit: multiples of the unit"
                         + " before move none"
                 : "the planner evens what was not even by weight and zone, in whole slots where there are slots";
-    }
-
-    /** The page that shows this plan. */
-    String page() {
-        CountedKeys counted = counts == null
-                ? null
-                : new CountedKeys(counts.keys(), counts.movement(), counts.before(), counts.after());
-        return new MovementPage(movement, counted, modulo, before.name(), after.name()).html();
     }
 }

@@ -4,7 +4,6 @@ import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.agreement.document.DocumentFormat;
 import dev.clockwise.agreement.document.TopologyDocument;
-import dev.clockwise.cli.page.RingPicture;
 import dev.clockwise.movement.ExactMovement;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,11 +66,11 @@ final class PlanCommand implements Callable<Integer> {
             description = "Write the keys that move, as KEY<TAB>FROM<TAB>TO; needs --keys.")
     private @Nullable Path cold;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Write a page that shows the movement.")
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            description = "Write a page that shows the movement. The page can save its picture.")
     private @Nullable Path html;
-
-    @Option(names = "--svg", paramLabel = "FILE", description = "Write the rings before and after as a picture.")
-    private @Nullable Path svg;
 
     @Option(
             names = "--save",
@@ -105,11 +104,12 @@ final class PlanCommand implements Callable<Integer> {
                 Movement movement = movement(placementBefore, placementAfter, counts);
                 return Plan.of(before, after, movement, listed, counts);
             });
-            write(files, plan);
+            PlanText text = new PlanText(plan, save != null, terminal);
+            write(files, plan, text);
             if (json) {
                 PlanJson.print(plan, terminal);
             } else {
-                new PlanText(plan, save != null, terminal).print();
+                text.print();
             }
             terminal.out().flush();
             return warn(plan);
@@ -124,19 +124,14 @@ final class PlanCommand implements Callable<Integer> {
         Map<String, @Nullable Path> asked = new LinkedHashMap<>();
         asked.put("--cold", cold);
         asked.put("--html", html);
-        asked.put("--svg", svg);
         asked.put("--save", save);
         return new PlanFiles(inputs, asked, Map.of("--cold", listed, "--save", topologies));
     }
 
-    private void write(PlanFiles files, Plan plan) {
-        FileTarget picture = files.of("--svg");
-        if (picture != null) {
-            picture.write(new RingPicture(plan.movement()).svg());
-        }
+    private void write(PlanFiles files, Plan plan, PlanText text) {
         FileTarget page = files.of("--html");
         if (page != null) {
-            page.write(plan.page());
+            page.write(new PlanPage(plan, text).html());
         }
         FileTarget document = files.of("--save");
         if (document != null && save != null) {

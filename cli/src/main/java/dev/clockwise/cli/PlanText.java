@@ -9,6 +9,7 @@ import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.movement.CopyMovement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,19 +40,21 @@ final class PlanText {
     }
 
     void print() {
-        changes();
+        sides();
         line("");
         if (plan.movement().flows().isEmpty()) {
             line(terminal.bold(plan.isAddressChangeOnly() ? "Address change only: no key moves." : "No key moves."));
         } else {
             amount();
             line("");
-            flows();
+            flows().print(terminal);
             line("");
         }
-        arcs();
+        if (!plan.movement().arcs().isEmpty()) {
+            line(arcs());
+        }
         balance();
-        copies();
+        printCopies();
         cold();
     }
 
@@ -59,49 +62,57 @@ final class PlanText {
         terminal.out().line(text);
     }
 
-    private void changes() {
+    private void sides() {
         String after = plan.isEdit()
                 ? "the same, changed as follows"
                 : Text.plain(plan.after().name());
         line(side(Text.plain(plan.before().name()), plan.before().topology()) + " → "
                 + side(after, plan.after().topology()));
+        changes().forEach(change -> line("  " + change));
+    }
+
+    /** What differs between the topologies, a line each. */
+    List<String> changes() {
+        List<String> lines = new ArrayList<>();
         List<Plan.Change> listed = plan.changes().stream()
                 .filter(change -> !isMapOfPlan(change) && !plan.isLeftOut(change))
                 .toList();
         for (Plan.Change change : listed.subList(0, Math.min(LISTED, listed.size()))) {
-            line("  " + words(change));
+            lines.add(words(change));
         }
         if (listed.size() > LISTED) {
-            line("  … and " + Text.plural(listed.size() - LISTED, "more change"));
+            lines.add("… and " + Text.plural(listed.size() - LISTED, "more change"));
         }
-        leftOut();
-        unaddressed();
+        leftOut(lines);
+        unaddressed(lines);
         long mapped = plan.changes().stream()
                 .filter(change -> isMapOfPlan(change) && !plan.isLeftOut(change))
                 .count();
         if (mapped > 0) {
             boolean first = plan.before().topology().rule().givenPoints().isEmpty();
-            line("  the planner assigned " + Text.plural(mapped, "node") + (first ? " " : " other ")
+            lines.add("the planner assigned " + Text.plural(mapped, "node") + (first ? " " : " other ")
                     + plan.pointWord());
         }
         if (plan.changes().isEmpty()) {
-            line("  the topologies are alike");
+            lines.add("the topologies are alike");
         }
+        return lines;
     }
 
-    private void unaddressed() {
+    private void unaddressed(List<String> lines) {
         List<Node> nodes = plan.unaddressed();
         if (!saved || nodes.isEmpty()) {
             return;
         }
         String first = Text.cut(Text.plain(nodes.get(0).id()), 60);
         String more = nodes.size() == 1 ? "" : " and " + Text.plural(nodes.size() - 1, "other node");
-        line("  note: " + first + more + (nodes.size() == 1 ? " has" : " have") + " no address, so programs connect to "
-                + (nodes.size() == 1 ? "its id" : "their ids") + ": --address " + first + "=ADDRESS gives one");
+        lines.add("note: " + first + more + (nodes.size() == 1 ? " has" : " have")
+                + " no address, so programs connect to " + (nodes.size() == 1 ? "its id" : "their ids") + ": --address "
+                + first + "=ADDRESS gives one");
     }
 
     /** What nodes lose because the rule after does not ask for it, by what it is. */
-    private void leftOut() {
+    private void leftOut(List<String> lines) {
         Map<String, Integer> nodes = new TreeMap<>();
         plan.changes().stream()
                 .filter(plan::isLeftOut)
@@ -112,7 +123,7 @@ final class PlanText {
             String word = attribute.equals("points")
                     ? TopologyDocument.pointField(before).orElse(attribute)
                     : attribute;
-            line("  note: " + word + " of " + Text.plural(count, "node") + " left out, as " + rule
+            lines.add("note: " + word + " of " + Text.plural(count, "node") + " left out, as " + rule
                     + " does not ask for it");
         });
     }
@@ -193,7 +204,7 @@ final class PlanText {
         line("  " + String.format(Locale.ROOT, "%-7s", name) + terminal.bar(Bars.of(share.toDouble(), 2 * BAR)));
     }
 
-    private void flows() {
+    Table flows() {
         List<Flow> flows = plan.movement().flows();
         List<@Nullable Long> keys = plan.keysOfFlows();
         Table table = plan.counts() == null
@@ -211,18 +222,18 @@ final class PlanText {
                 table.row(Text.id(flow.from()), Text.id(flow.to()), share, Text.count(count), bar);
             }
         }
-        table.print(terminal);
-        if (flows.size() > LISTED) {
-            line("… and " + Text.plural(flows.size() - LISTED, "smaller flow") + " (--json lists all)");
-        }
+        return table.note(more(flows.size(), "smaller flow"));
     }
 
-    private void arcs() {
+    private static String more(int all, String noun) {
+        return all > LISTED ? "… and " + Text.plural(all - LISTED, noun) + " (--json lists all)" : "";
+    }
+
+    /** How many arcs change their owner; empty where the rule has no arcs. */
+    String arcs() {
         List<Arc> arcs = plan.movement().arcs();
-        if (!arcs.isEmpty()) {
-            long touched = arcs.stream().filter(Arc::isMoved).count();
-            line(Text.count(touched) + " of " + Text.plural(arcs.size(), "arc") + " touched");
-        }
+        long touched = arcs.stream().filter(Arc::isMoved).count();
+        return arcs.isEmpty() ? "" : Text.count(touched) + " of " + Text.plural(arcs.size(), "arc") + " touched";
     }
 
     private void balance() {
@@ -232,17 +243,26 @@ final class PlanText {
                 + Text.ratio(plan.balanceAfter().minOverMean().toDouble()));
     }
 
-    private void copies() {
+    private void printCopies() {
         CopyMovement copies = plan.copies();
         if (copies == null) {
             return;
         }
         line("");
-        line(terminal.bold("With " + copies.copies() + " copies of each key") + ": "
-                + copies.created().toPercent(1)
-                + " created, " + copies.kept().toPercent(1) + " kept, "
-                + copies.dropped().toPercent(1)
-                + " dropped (exact; one copy of every key is 100 %)");
+        line(terminal.bold(copiesTitle(copies)) + ": " + copiesInAll(copies));
+        copies(copies).print(terminal);
+    }
+
+    static String copiesTitle(CopyMovement copies) {
+        return "With " + copies.copies() + " copies of each key";
+    }
+
+    static String copiesInAll(CopyMovement copies) {
+        return copies.created().toPercent(1) + " created, " + copies.kept().toPercent(1) + " kept, "
+                + copies.dropped().toPercent(1) + " dropped (exact; one copy of every key is 100 %)";
+    }
+
+    static Table copies(CopyMovement copies) {
         Table table = new Table("NODE", ">CREATED", ">KEPT", ">DROPPED");
         int shown = 0;
         for (CopyMovement.NodeCopies each : copies.nodes()) {
@@ -255,10 +275,7 @@ final class PlanText {
                         each.dropped().toPercent(2));
             }
         }
-        table.print(terminal);
-        if (shown > LISTED) {
-            line("… and " + Text.plural(shown - LISTED, "more node") + " (--json lists all)");
-        }
+        return table.note(more(shown, "more node"));
     }
 
     private void cold() {
@@ -267,11 +284,12 @@ final class PlanText {
             return;
         }
         line("");
-        line("Cold after the change: " + String.join(", ", counts.examples())
-                + (counts.moved() > counts.examples().size()
-                        ? " and "
-                                + Text.count(counts.moved() - counts.examples().size())
-                                + " more (--cold FILE lists all)"
-                        : ""));
+        line("Cold after the change: " + String.join(", ", counts.examples()) + moreCold(counts));
+    }
+
+    /** How many keys move besides the examples; empty where none does. */
+    static String moreCold(KeyCounts counts) {
+        long more = counts.moved() - counts.examples().size();
+        return more > 0 ? " and " + Text.count(more) + " more (--cold FILE lists all)" : "";
     }
 }

@@ -27,12 +27,17 @@ final class ServedDocument {
     }
 
     @SuppressWarnings("try") // the log is only to be open meanwhile
-    int serve() throws InterruptedException {
+    int serve(boolean open) throws InterruptedException {
         ServerDocument document = ServerDocument.read(file);
+        if (open && document.admin() == null) {
+            throw new Fault("--open needs the admin, which serves the page (was admin: off in " + file
+                    + "): leave one of them out; nothing was started");
+        }
         try (Logs logs = Logs.start(terminal.error(), log, System::nanoTime);
                 EndSignal signal = new EndSignal();
                 Server server = Server.start(document);
                 Admin admin = admin(document.admin(), server)) {
+            PageAddress.tell(terminal, admin, open);
             warn(document);
             server.clusters().forEach(this::tell);
             tell(admin, server);

@@ -1,5 +1,6 @@
 package dev.clockwise.cli;
 
+import dev.clockwise.agreement.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,6 +15,7 @@ final class Table {
 
     private final List<String> headings;
     private final List<List<String>> rows = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
 
     /** A table of these columns; a heading that starts with {@code >} is aligned to the right. */
     Table(String... headings) {
@@ -22,6 +24,29 @@ final class Table {
 
     void row(String... cells) {
         rows.add(List.of(cells));
+    }
+
+    /** Adds a line below the rows, unless it is empty. */
+    Table note(String note) {
+        if (!note.isEmpty()) {
+            notes.add(note);
+        }
+        return this;
+    }
+
+    /** Writes the table for a page, as fields of the object that is open. Bars have no heading and are left out. */
+    void write(Json json) {
+        List<Integer> columns = IntStream.range(0, headings.size())
+                .filter(c -> !heading(c).isEmpty())
+                .boxed()
+                .toList();
+        json.array(
+                        "columns",
+                        columns,
+                        c -> json.object(() -> json.text("heading", heading(c))
+                                .flag("right", isRight(c))
+                                .array("cells", rows, row -> json.text(row.get(c)))))
+                .array("notes", notes, json::text);
     }
 
     /** How many characters the widest line takes. */
@@ -38,6 +63,7 @@ final class Table {
         }
         terminal.out().line(terminal.dim(line(names, widths)));
         rows.forEach(row -> terminal.out().line(line(row, widths)));
+        notes.forEach(terminal.out()::line);
     }
 
     private int[] widths() {

@@ -16,6 +16,7 @@ import dev.clockwise.dialect.Dialects;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.planner.Planner;
+import dev.clockwise.server.page.Lesson;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,9 @@ final class TopologyChoice {
     record Named(String name, Topology topology) {}
 
     private static final String PLACEMENT = "--placement";
+
+    /** The ring that the page teaches with, so that the commands on the page are short. */
+    private static final String LESSON = "lesson";
 
     @Option(
             names = {"-t", "--topology"},
@@ -55,7 +59,8 @@ final class TopologyChoice {
             paramLabel = "TYPE",
             description = "How nodes given by --nodes are placed: a type such as slots, a dialect such as"
                     + " twemproxy-ketama, or one of these with options as in a document, such as"
-                    + " \"{ type: slots, bits: 18 }\" (default ring). In plan with -t: how they are placed afterwards.")
+                    + " \"{ type: slots, bits: 18 }\" (default ring). The type lesson is the ring that the page of up"
+                    + " teaches with. In plan with -t: how they are placed afterwards.")
     private @Nullable String placement;
 
     /** Whether any option was given. */
@@ -153,7 +158,7 @@ final class TopologyChoice {
         if (placement == null) {
             return Topology.of(points == null ? RingRule.NATIVE : RingRule.ofPoints(points(points)), given);
         }
-        if (points != null) {
+        if (points != null && !placement.equals(LESSON)) {
             throw new Fault("--points and --placement both say how nodes are placed: give one, as --placement \"{ type:"
                     + " ring, points: " + points + " }\"");
         }
@@ -180,7 +185,10 @@ final class TopologyChoice {
         return Numbers.whole("--points", points, 1, RingRule.LARGEST_MAX_POINTS, "160");
     }
 
-    private static PlacementRule rule(String placement) {
+    private PlacementRule rule(String placement) {
+        if (placement.equals(LESSON)) {
+            return Lesson.rule(points == null ? RingRule.DEFAULT_POINTS : points(points));
+        }
         boolean word = placement.matches("[A-Za-z0-9_-]+");
         if (!word && !isOneMapping(placement)) {
             throw new Fault(PLACEMENT + " must be a type, or one mapping in braces (was \"" + Text.plain(placement)

@@ -40,6 +40,7 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise up",
+            "  clockwise up --open",
             "  clockwise up -t topology.yaml --port 6400",
             "  clockwise up --nodes 10.0.0.1:6379,10.0.0.2:6379",
             "  clockwise up -c server.yaml",
@@ -88,9 +89,8 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--admin-port",
             paramLabel = "P",
-            description =
-                    "Where operators ask by HTTP, for health and metrics among others; 0 for any free port, off for"
-                            + " nowhere (default 7070).")
+            description = "Where the page, health and metrics are served by HTTP; 0 for any free port, off for"
+                    + " nowhere (default 7070).")
     private @Nullable String adminPort;
 
     @Option(
@@ -98,6 +98,9 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "FORMAT",
             description = "How events are written to standard error, one a line: text or json (default text).")
     private String log = "text";
+
+    @Option(names = "--open", description = "Open the page in a browser. The variable BROWSER can name the program.")
+    private boolean open;
 
     UpCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -116,7 +119,7 @@ final class UpCommand implements Callable<Integer> {
                         "-c names a document that says which nodes are served, where and by how many threads: leave out"
                                 + " -t, --nodes, --embedded, --port, --threads and --admin-port, or -c");
             }
-            return new ServedDocument(terminal, config, format).serve();
+            return new ServedDocument(terminal, config, format).serve(open);
         }
         if (embedded != null && topology.namesNodes()) {
             throw new Fault("--embedded and a topology name two sets of nodes: give one of them");
@@ -130,12 +133,17 @@ final class UpCommand implements Callable<Integer> {
                         adminPort == null
                                 ? AdminOptions.PORT
                                 : Numbers.whole("--admin-port", adminPort, 0, 65_535, "7070, or off"));
+        if (open && operators == null) {
+            throw new Fault(
+                    "--open needs the admin, which serves the page (was --admin-port off): leave one of them out; nothing was started");
+        }
         try (Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
                 EndSignal signal = new EndSignal();
                 EmbeddedNodes inside = inside();
                 TopologySource source = source(inside);
                 RedisListener listener = RedisListener.start(source, options(at, loops));
                 Admin admin = admin(operators, listener)) {
+            PageAddress.tell(terminal, admin, open);
             tell(listener, admin, source.current(), inside);
             signal.await();
             listener.drain(PATIENCE);

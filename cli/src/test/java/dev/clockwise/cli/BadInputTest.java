@@ -77,7 +77,6 @@ class BadInputTest {
                     plan --nodes a,b --add c --add c=2  | clockwise plan: --add names node "c" twice: name it once
                     plan --nodes a,b --remove a --remove a | clockwise plan: --remove names node "a" twice: name it once
                     plan --nodes a --add b --cold x     | clockwise plan: --cold lists which of the user's keys move: name them with --keys FILE
-                    plan -t M --add b --svg x           | clockwise plan: a picture draws the exact movement between two rings of one key hash (was exact, modulo to modulo): name two such rings
                     check --nodes a --balance 0.9       | clockwise check: --balance must be a number from 1 to 1000, with at most 9 decimals (was "0.9"): give one such as 1.25
                     check --nodes a --balance x         | clockwise check: --balance must be a number from 1 to 1000, with at most 9 decimals (was "x"): give one such as 1.25
                     check --nodes a --utilization 0     | clockwise check: --utilization must be a number above 0 and at most 100, with at most 9 decimals (was "0"): give one such as 70
@@ -217,7 +216,7 @@ class BadInputTest {
         assertThat(Path.of(keys)).isNotEmptyFile();
         assertThat(topology).content().startsWith("clockwise: 1");
         String page = folder.resolve("p").toString();
-        assertThat(CommandRun.of("plan", "--nodes", "a", "--add", "b", "--html", page, "--svg", page)
+        assertThat(CommandRun.of("plan", "--nodes", "a", "--add", "b", "--html", page, "--save", page)
                         .code())
                 .isEqualTo(2);
         assertThat(Path.of(page)).doesNotExist();
@@ -226,7 +225,7 @@ class BadInputTest {
     @Test
     void allFilesAreWrittenOrNone() throws IOException {
         Path page = folder.resolve("page.html");
-        String[][] rest = {{"--svg", folder.resolve("no/x.svg").toString()}, {"-n", "0"}};
+        String[][] rest = {{"--save", folder.resolve("no/x.yaml").toString()}, {"-n", "0"}};
         for (String[] wrong : rest) {
             CommandRun run =
                     CommandRun.of("plan", "--nodes", "a", "--add", "b", "--html", page.toString(), wrong[0], wrong[1]);

@@ -320,19 +320,6 @@ class ReadmeTest {
                 .toList());
     }
 
-    @Test
-    void thePictureIsWhatPlanDraws() throws IOException {
-        Path picture = folder.resolve("movement.svg");
-        CommandRun run = CommandRun.of(
-                "plan",
-                ExampleFiles.path("four-caches.yaml"),
-                ExampleFiles.path("five-caches.yaml"),
-                "--svg",
-                picture.toString());
-        assertThat(run.code()).isZero();
-        assertThat(picture).hasSameTextualContentAs(ExampleFiles.root().resolve("docs/movement.svg"));
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {README, LEAVING})
     void theLinksLeadToFiles(String page) throws IOException {

@@ -89,8 +89,9 @@ class UpCommandTest {
                 "2"));
         command.addAll(List.of(arguments));
         Path log = folder.resolve("log");
-        Process process =
-                new ProcessBuilder(command).redirectError(log.toFile()).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(log.toFile());
+        builder.environment().put("BROWSER", folder.resolve("browser").toString());
+        Process process = builder.start();
         BufferedReader reader = process.inputReader(StandardCharsets.UTF_8);
         List<String> printed = new ArrayList<>();
         for (String line = reader.readLine(); line != null; line = reader.readLine()) {
@@ -130,6 +131,28 @@ class UpCommandTest {
                             line -> line.matches(
                                     "\\S+Z ((WARN|INFO) node \"node-[12]\" at .*|INFO cluster redis takes no more clients; .*)"))
                     .anyMatch(line -> line.contains("takes no more clients"));
+        }
+    }
+
+    @Test
+    void thePageComesFirstAndIsOpened() throws Exception {
+        Path browser = Files.writeString(
+                folder.resolve("browser"), "#!/bin/sh\necho \"$1\" >\"$0.new\" && mv \"$0.new\" \"$0.url\"\n");
+        assertThat(browser.toFile().setExecutable(true)).isTrue();
+        try (Up up = up("--embedded", "1", "--admin-port", "0", "--open")) {
+            assertThat(up.printed().get(0)).isEqualTo("see why keys barely move: " + up.first(ADMIN) + "/");
+            do {
+                assertThat(up.get("/").body()).contains("page/lesson.js");
+            } while (!Files.exists(folder.resolve("browser.url")));
+            assertThat(folder.resolve("browser.url")).hasContent(up.first(ADMIN) + "/");
+        }
+    }
+
+    @Test
+    void withoutABrowserItWarnsAndServes() throws Exception {
+        try (Up up = up("--embedded", "1", "--admin-port", "0", "--open")) {
+            assertThat(up.log()).content().contains("could not open the page: open " + up.first(ADMIN) + "/ yourself");
+            assertThat(up.get("/").statusCode()).isEqualTo(200);
         }
     }
 
@@ -285,6 +308,7 @@ class UpCommandTest {
     @CsvSource({
         "--admin-port, seventy, --admin-port",
         "--admin-port, 65536, --admin-port",
+        "--open, --admin-port=off, --open needs the admin",
         "--log, xml, '--log must be text or json (was \"xml\"): give one of them'"
     })
     void badOptionsAreTold(String option, String value, String told) {

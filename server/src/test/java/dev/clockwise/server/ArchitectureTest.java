@@ -15,6 +15,7 @@ class ArchitectureTest extends ModuleArchitecture {
         super(
                 Server.class,
                 List.of(
+                        "dev.clockwise.server.page",
                         "dev.clockwise.server.front",
                         "dev.clockwise.server.document",
                         "dev.clockwise.server",
@@ -22,6 +23,8 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise",
                         "dev.clockwise.agreement..",
+                        "dev.clockwise.hash",
+                        "dev.clockwise.placement",
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",
                         "com.sun.net.httpserver",
@@ -42,6 +45,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.util.function",
                         "java.util.regex",
                         "java.util.stream",
+                        "java.util.zip",
                         "javax.crypto..",
                         "javax.net.ssl",
                         "org.jspecify.annotations",

@@ -107,6 +107,12 @@ public final class Json implements AutoCloseable {
         return this;
     }
 
+    /** A number in an array. */
+    public Json number(double value) {
+        generator.writeNumber(value);
+        return this;
+    }
+
     /** A field that is true or false. */
     public Json flag(String name, boolean value) {
         generator.writeName(name);

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.clockwise.server.ListenRefusal;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.server.page.PageFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,30 +20,34 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers over HTTP what operators ask of the clusters that are served: {@code /health}, {@code /ready}, {@code /metrics}, {@code /explain}
- * and {@code /topology}. Reads and changes nothing else; threads of its own serve, one for each connection that asks, so that whoever is slow
- * delays nobody, and two answers are made at a time, so that clients never wait for it. Safe for any thread.
+ * Answers operators over HTTP, and serves the page. It changes nothing. Each connection has a thread of its own, so a slow
+ * reader delays nobody. Operators and the page have a {@link Lane} each, so neither waits for the other. Safe for any thread.
  */
 public final class Admin implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Admin.class);
 
-    /** So many answers are made at a time. */
+    /** So many answers for operators are made at a time. */
     private static final int AT_ONCE = 2;
 
     /** So many connections are served at a time: a thread waits for what each asks, and until it takes the answer. */
     private static final int CONNECTIONS = 64;
 
+    /** So many requests of the page may wait. A browser sends six at a time. */
+    private static final int PAGE_REQUESTS = 16;
+
     private static final int BACKLOG = 16;
+
+    private static final Pattern TAKES_GZIP = Pattern.compile("\\bgzip(,|$)");
 
     // The JDK's server reads these once, when its first class is loaded.
     static {
@@ -56,13 +61,16 @@ public final class Admin implements AutoCloseable {
     }
 
     private final Map<String, Page> pages = new TreeMap<>();
+
+    /** The page's files. They hold no secret and need no token, because a browser's address bar cannot send one. */
+    private final Map<String, Answer> files = new TreeMap<>();
+
     private final Gate gate;
     private final HttpServer server;
     private final ExecutorService threads = new ThreadPoolExecutor(
             0, CONNECTIONS, 30, SECONDS, new SynchronousQueue<>(), new DefaultThreadFactory("clockwise-admin", true));
     private final ScheduledExecutorService looks =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-admin-files", true));
-    private final Semaphore turns = new Semaphore(AT_ONCE, true);
     private final RouterMetrics metrics;
     private final String scheme;
 
@@ -72,11 +80,8 @@ public final class Admin implements AutoCloseable {
         gate = new Gate(options.token());
         server = bound(options.address(), tls);
         metrics = new RouterMetrics(served);
-        pages.put("/health", new HealthPage(served));
-        pages.put("/ready", new ReadyPage(served));
-        pages.put("/metrics", query -> Answer.text("text/plain; version=0.0.4; charset=utf-8", metrics.text()));
-        pages.put("/explain", new ExplainPage(served));
-        pages.put("/topology", new TopologyPage(served));
+        addOperators(served);
+        addPage(served, options.token() != null);
         server.setExecutor(threads);
         var unused = server.createContext("/", this::serve);
         server.start();
@@ -84,6 +89,37 @@ public final class Admin implements AutoCloseable {
             ScheduledFuture<?> unusedLooks = looks.scheduleWithFixedDelay(
                     tls::refresh, TlsFiles.SECONDS_BETWEEN_LOOKS, TlsFiles.SECONDS_BETWEEN_LOOKS, SECONDS);
         }
+    }
+
+    private void addOperators(Served served) {
+        Lane lane = new Lane(AT_ONCE, CONNECTIONS);
+        pages.put("/health", lane.of(new HealthPage(served)));
+        pages.put("/ready", lane.of(new ReadyPage(served)));
+        pages.put(
+                "/metrics", lane.of(query -> Answer.text("text/plain; version=0.0.4; charset=utf-8", metrics.text())));
+        pages.put("/explain", lane.of(new ExplainPage(served)));
+        pages.put("/topology", lane.of(new TopologyPage(served)));
+    }
+
+    private void addPage(Served served, boolean token) {
+        files.put(
+                "/",
+                Answer.text(PageFiles.type("index.html"), PageFiles.index(token))
+                        .withGzip());
+        for (String name : PageFiles.names()) {
+            files.put(
+                    "/page/" + name,
+                    Answer.text(PageFiles.type(name), PageFiles.read(name)).withGzip());
+        }
+        Lane lane = new Lane(1, PAGE_REQUESTS);
+        Map<String, Page> facts = Map.of(
+                "/page/keys", LessonPages::keys,
+                "/page/frame", LessonPages::frame,
+                "/page/count", LessonPages::count,
+                "/page/walk", LessonPages::walk,
+                "/page/load", new LoadPage(served));
+        facts.forEach((path, page) ->
+                pages.put(path, lane.of(query -> page.answer(query).withGzip())));
     }
 
     /**
@@ -142,7 +178,9 @@ public final class Admin implements AutoCloseable {
     private Answer answer(HttpExchange exchange) throws InterruptedException {
         String query = exchange.getRequestURI().getRawQuery();
         Headers headers = exchange.getRequestHeaders();
+        Answer file = files.get(exchange.getRequestURI().getPath());
         Answer refusal = gate.refuse(
+                file != null,
                 exchange.getRequestMethod(),
                 exchange.getRequestURI().toString(),
                 headers.getFirst("Authorization"),
@@ -150,16 +188,14 @@ public final class Admin implements AutoCloseable {
         if (refusal != null) {
             return refusal;
         }
+        if (file != null) {
+            return file;
+        }
         Page page = pages.get(exchange.getRequestURI().getPath());
         if (page == null) {
-            return Answer.error(404, "nothing is at this path: ask for one of " + String.join(", ", pages.keySet()));
+            return Answer.error(404, "nothing is at this path: ask for one of /, " + String.join(", ", pages.keySet()));
         }
-        turns.acquire();
-        try {
-            return page.answer(Query.parse(query == null ? "" : query));
-        } finally {
-            turns.release();
-        }
+        return page.answer(Query.parse(query == null ? "" : query));
     }
 
     private static void send(HttpExchange exchange, Answer answer) throws IOException {
@@ -168,11 +204,20 @@ public final class Admin implements AutoCloseable {
         headers.set("Content-Type", answer.type());
         headers.set("Cache-Control", "no-store");
         headers.set("X-Content-Type-Options", "nosniff");
+        headers.set("Content-Security-Policy", PageFiles.POLICY);
         answer.headers().forEach(headers::set);
         if (asked.containsKey("Content-Length") || asked.containsKey("Transfer-Encoding")) {
             headers.set("Connection", "close"); // its body stays unread
         }
         byte[] body = answer.body();
+        byte[] gzip = answer.gzip();
+        if (gzip != null
+                && TAKES_GZIP
+                        .matcher(String.valueOf(asked.getFirst("Accept-Encoding")))
+                        .find()) {
+            headers.set("Content-Encoding", "gzip");
+            body = gzip;
+        }
         if (exchange.getRequestMethod().equals("HEAD")) {
             headers.set("Content-Length", Integer.toString(body.length));
             exchange.sendResponseHeaders(answer.status(), -1);
@@ -192,6 +237,12 @@ public final class Admin implements AutoCloseable {
         String host = address().getAddress().getHostAddress();
         return scheme + "://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":"
                 + address().getPort();
+    }
+
+    /** Where a browser on this machine finds the page. */
+    public String pageUrl() {
+        boolean everywhere = address().getAddress().isAnyLocalAddress();
+        return (everywhere ? scheme + "://localhost:" + address().getPort() : url()) + "/";
     }
 
     /** Closes at once. */

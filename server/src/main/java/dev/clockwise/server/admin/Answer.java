@@ -2,10 +2,14 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.agreement.json.Json;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** What a page answers. Immutable. */
 final class Answer {
@@ -15,12 +19,14 @@ final class Answer {
     private final int status;
     private final String type;
     private final byte[] body;
+    private final byte @Nullable [] gzip;
     private final Map<String, String> headers;
 
-    private Answer(int status, String type, byte[] body, Map<String, String> headers) {
+    private Answer(int status, String type, byte[] body, byte @Nullable [] gzip, Map<String, String> headers) {
         this.status = status;
         this.type = type;
         this.body = body;
+        this.gzip = gzip;
         this.headers = headers;
     }
 
@@ -30,12 +36,12 @@ final class Answer {
         try (Json document = new Json(out)) {
             document.object(() -> fields.accept(document));
         }
-        return new Answer(status, JSON, out.toByteArray(), Map.of());
+        return new Answer(status, JSON, out.toByteArray(), null, Map.of());
     }
 
     /** Text of a type. */
     static Answer text(String type, String text) {
-        return new Answer(200, type, text.getBytes(StandardCharsets.UTF_8), Map.of());
+        return new Answer(200, type, text.getBytes(StandardCharsets.UTF_8), null, Map.of());
     }
 
     /** What is wrong, for people, on one line. */
@@ -47,7 +53,22 @@ final class Answer {
     Answer with(String header, String value) {
         Map<String, String> more = new TreeMap<>(headers);
         more.put(header, value);
-        return new Answer(status, type, body, more);
+        return new Answer(status, type, body, gzip, more);
+    }
+
+    /** This with a compressed body too, for those who take one. */
+    Answer withGzip() {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+            out.write(body);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new Answer(status, type, body, packed.toByteArray(), headers);
+    }
+
+    byte @Nullable [] gzip() {
+        return gzip;
     }
 
     int status() {

@@ -8,21 +8,15 @@ import java.util.List;
 /**
  * What is known of a cluster when its metrics are asked for.
  *
- * @param shares computes those of its nodes
  * @param answers what each event loop said
  * @param states how each node stands
  * @param counts what became of calls to each node
  */
 record ClusterScrape(
-        ServedCluster cluster,
-        View view,
-        Shares shares,
-        List<LoopAnswer> answers,
-        List<NodeFacts> states,
-        List<NodeCounts> counts) {
+        ServedCluster cluster, View view, List<LoopAnswer> answers, List<NodeFacts> states, List<NodeCounts> counts) {
 
-    /** Asks all event loops of all clusters at once; {@code shares} are in the order of the clusters. */
-    static List<ClusterScrape> of(List<ServedCluster> clusters, List<Shares> shares) throws InterruptedException {
+    /** Asks all event loops of all clusters at once. */
+    static List<ClusterScrape> of(List<ServedCluster> clusters) throws InterruptedException {
         List<List<LoopAnswer>> answers =
                 LoopAnswer.of(clusters.stream().map(ServedCluster::fleet).toList());
         List<ClusterScrape> all = new ArrayList<>();
@@ -30,12 +24,7 @@ record ClusterScrape(
             ServedCluster cluster = clusters.get(i);
             Fleet fleet = cluster.fleet();
             all.add(new ClusterScrape(
-                    cluster,
-                    fleet.view(),
-                    shares.get(i),
-                    answers.get(i),
-                    NodeFacts.of(fleet, answers.get(i)),
-                    NodeCounts.of(fleet)));
+                    cluster, fleet.view(), answers.get(i), NodeFacts.of(fleet, answers.get(i)), NodeCounts.of(fleet)));
         }
         return all;
     }

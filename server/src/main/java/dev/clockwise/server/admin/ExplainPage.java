@@ -30,7 +30,7 @@ final class ExplainPage implements Page {
         byte[] key = key(query);
         ServedCluster cluster = served.asked(query);
         View view = cluster.fleet().view();
-        int copies = copies(query.text("copies"), view.topology().replicas());
+        int copies = query.whole("copies", view.topology().replicas(), Topology.MAX_REPLICAS);
         Explanation explanation = view.placement().explain(key, copies);
         Map<String, NodeFacts> facts = new HashMap<>();
         for (NodeFacts each : NodeFacts.of(cluster.fleet())) {
@@ -72,7 +72,8 @@ final class ExplainPage implements Page {
         return of == null || !of.isUp() ? null : id;
     }
 
-    private static byte[] key(Query query) {
+    /** The key that a query names. */
+    static byte[] key(Query query) {
         byte[] plain = query.bytesOf("key");
         String coded = query.text("keyBase64");
         if ((plain == null) == (coded == null)) {
@@ -93,17 +94,5 @@ final class ExplainPage implements Page {
         } catch (IllegalArgumentException e) {
             throw new BadQueryException("keyBase64 must be base 64 (" + e.getMessage() + "): " + USAGE, e);
         }
-    }
-
-    private static int copies(@Nullable String text, int standard) {
-        if (text == null) {
-            return standard;
-        }
-        int copies = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
-        if (copies < 1 || copies > Topology.MAX_REPLICAS) {
-            throw new BadQueryException(
-                    "copies must be a whole number from 1 to " + Topology.MAX_REPLICAS + " (was \"" + text + "\")");
-        }
-        return copies;
     }
 }

@@ -6,6 +6,7 @@ import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeMeter.Outcome;
 import dev.clockwise.wire.command.CommandKind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,6 +46,17 @@ record NodeCounts(String node, List<NodeMeter> meters) {
 
     long calls(CommandKind kind, Outcome outcome) {
         return sum(meter -> meter.calls(kind, outcome));
+    }
+
+    /** The calls that came to this node because of a key, whatever became of them. */
+    long callsWithKeys() {
+        long calls = 0;
+        for (CommandKind kind : EnumSet.complementOf(EnumSet.of(CommandKind.KEYLESS))) {
+            for (Outcome outcome : Outcome.values()) {
+                calls += calls(kind, outcome);
+            }
+        }
+        return calls;
     }
 
     long sentBytes() {

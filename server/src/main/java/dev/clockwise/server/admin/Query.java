@@ -73,6 +73,19 @@ final class Query {
         return value == null ? null : new String(value, StandardCharsets.UTF_8);
     }
 
+    /** The number of a part, from 1 to {@code most}; {@code standard} where it is not there. */
+    int whole(String name, int standard, int most) {
+        String text = text(name);
+        if (text == null) {
+            return standard;
+        }
+        int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+        if (number < 1 || number > most) {
+            throw new BadQueryException(name + " must be a whole number from 1 to " + most + " (was \"" + text + "\")");
+        }
+        return number;
+    }
+
     /** Refuses parts that nobody knows. */
     void allow(String... names) {
         for (String name : values.keySet()) {

@@ -108,7 +108,7 @@ final class Scrape {
                         .nodes()
                         .forEach(node -> out.put(node.weight().doubleValue(), "node", node.id())));
         gauge("clockwise_node_share_ratio", "The part of all keys that a node owns, from 0 to 1.", (of, out) -> {
-            for (Balance.NodeShare each : of.shares().of(of.view())) {
+            for (Balance.NodeShare each : of.cluster().shares().of(of.view()).nodes()) {
                 out.put(each.share().toDouble(), "node", each.node().id());
             }
         });

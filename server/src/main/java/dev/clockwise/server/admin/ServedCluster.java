@@ -10,20 +10,31 @@ import java.util.function.BooleanSupplier;
  * A cluster that an admin tells about.
  *
  * @param name what it is called
+ * @param port where its clients connect
  * @param fleet its nodes
+ * @param shares the shares of its nodes
  * @param clients who sends commands to its router
  * @param refusals how many clients were refused or closed
  * @param mostClients so many clients may be there at a time
  * @param draining whether no more clients are accepted
  */
 record ServedCluster(
-        String name, Fleet fleet, Clients clients, Refusals refusals, int mostClients, BooleanSupplier draining) {
+        String name,
+        int port,
+        Fleet fleet,
+        Shares shares,
+        Clients clients,
+        Refusals refusals,
+        int mostClients,
+        BooleanSupplier draining) {
 
     /** What a listener serves. */
     static ServedCluster by(RedisListener listener) {
         return new ServedCluster(
                 listener.cluster(),
+                listener.address().getPort(),
                 listener.fleet(),
+                new Shares(),
                 listener.clients(),
                 listener.refusals(),
                 listener.mostClients(),

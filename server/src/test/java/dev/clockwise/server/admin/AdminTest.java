@@ -267,7 +267,9 @@ class AdminTest {
     void otherPathsAreListedAndOtherMethodsRefused() throws Exception {
         HttpResponse<String> answer = fleet.get("/metric");
         assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).contains("/explain, /health, /metrics, /ready, /topology");
+        assertThat(answer.body())
+                .contains(
+                        "/, /explain, /health, /metrics, /page/count, /page/frame, /page/keys, /page/load, /page/walk, /ready, /topology");
         for (String method : List.of("POST", "PUT", "DELETE", "OPTIONS", "TRACE")) {
             HttpResponse<String> refused = fleet.send(method, "/health");
             assertThat(refused.statusCode()).as(method).isEqualTo(HttpURLConnection.HTTP_BAD_METHOD);

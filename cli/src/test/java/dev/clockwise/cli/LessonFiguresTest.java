@@ -1,0 +1,277 @@
+package dev.clockwise.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Share;
+import dev.clockwise.testkit.Peer;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** Walks through all scenes by keyboard alone. It runs the commands that they show, and compares every figure. */
+class LessonFiguresTest extends InBrowser {
+
+    @AutoClose
+    private ServedPage page;
+
+    @BeforeEach
+    void serve() throws IOException {
+        page = new ServedPage(folder);
+    }
+
+    @Override
+    String home() {
+        return page.url();
+    }
+
+    @Test
+    void everyFigureIsWhatItsCommandPrints() throws Exception {
+        Peer.named("curl").require();
+        browser.open(page.url());
+        arrival();
+        next("key");
+        key();
+        next("loss");
+        loss();
+        next("points");
+        points();
+        next("weight");
+        weight();
+        next("copies");
+        copies();
+        next("load");
+        load();
+    }
+
+    private void next(String scene) {
+        tabTo(".time .act");
+        browser.press("Enter");
+        await("[data-scene=" + scene + "][data-done=true]");
+    }
+
+    /** Waits until the scene shows a command with these words, and rests. */
+    private void rest(String words) {
+        await("[data-done=true] .commands", words);
+    }
+
+    private void choose(char node) {
+        tabTo(".rows li:nth-child(" + (node - 'A' + 1) + ") button");
+        browser.press("Enter");
+    }
+
+    private void arrival() throws Exception {
+        rest("--add E");
+        JsonNode plan = printed().get(0);
+        assertThat(texts(".core b"))
+                .containsExactly(
+                        plan.at("/modulo/keys").asString(),
+                        plan.at("/moved/keys").asString());
+        assertThat(texts(".core"))
+                .containsExactly("hash mod 5 790 of 1,000 keys move", "the ring 159 of 1,000 keys move");
+        assertThat(browser.eval("""
+                [...document.querySelectorAll('.disc')].map(disc => [...disc.querySelectorAll('.keys path')]
+                  .filter(path => getComputedStyle(path).strokeOpacity == 1).map(path => path.getAttribute('d')).join().split('M').length - 1)
+                """)).as("dots in full colour").hasToString("[790,159]");
+    }
+
+    private void key() throws Exception {
+        for (String key : List.of("-n 2 ü+%41&😀", "it's $(x) `y`", HOSTILE.get(0), HOSTILE.get(2))) {
+            String before = text(".commands");
+            tabTo("#typed");
+            browser.type(key);
+            browser.until("the key arrives", () -> !text(".commands").equals(before));
+            rest("explain");
+            JsonNode way = printed().get(0);
+            assertThat(way.get("key").asString()).isEqualTo(key);
+            String position = way.get("position").asString();
+            assertThat(texts("dd"))
+                    .containsExactly(
+                            position, Share.of(Long.decode(position), 1L << 32).toPercent(2));
+            assertThat(text(".core")).isEqualTo(way.get("owner").asString() + " keeps it");
+            assertThat(texts("img")).isEmpty();
+        }
+    }
+
+    private void loss() throws Exception {
+        List<Map<String, Share>> shares = assertRows();
+        assertThat(texts(".figure")).contains("3.1 → 43.2 %");
+        assertThat(text(".core")).isEqualTo("A now has " + growth(shares, "A", "%.0f") + "× as many keys");
+        choose('E');
+        rest("A,B,C,D ");
+        assertThat(text("main h1")).isEqualTo("E stops. D takes everything.");
+        assertThat(text(".core b")).isEqualTo(growth(assertRows(), "D", "%.1f") + "×");
+    }
+
+    private static String growth(List<Map<String, Share>> shares, String node, String format) {
+        return String.format(
+                Locale.ROOT,
+                format,
+                shares.get(1)
+                        .getOrDefault(node, Share.ZERO)
+                        .over(shares.get(0).getOrDefault(node, Share.ZERO))
+                        .toDouble());
+    }
+
+    private void points() throws Exception {
+        assertRows();
+        assertThat(text(".core")).isEqualTo("C’s keys go to 4 nodes");
+        Map<Integer, List<String>> published = Map.of(
+                1,
+                List.of("1.3 %", "40.2 %"),
+                10,
+                List.of("9.6 %", "32.7 %"),
+                100,
+                List.of("17.7 %", "22.5 %"),
+                1000,
+                List.of("19.4 %", "21.1 %"));
+        tabTo(".slider input");
+        for (int points : List.of(1, 3, 10, 30, 100, 300, 1000)) {
+            browser.press(points == 1 ? "Home" : "ArrowRight");
+            rest("--points " + points + " ");
+            assertRows();
+            assertThat(text(".core b")).isEqualTo(Text.count(points));
+            assertThat(texts(".pin")).hasSize(points <= 3 ? 5 * points : 0);
+            if (published.containsKey(points)) {
+                assertThat(texts(".figure")).containsAll(published.get(points));
+            }
+        }
+        browser.press("Home");
+        choose('D');
+        rest("A,B,C,E --placement lesson --points 1 ");
+        assertRows();
+        assertThat(text(".core")).isEqualTo("D’s keys go to 1 node");
+    }
+
+    private void weight() throws Exception {
+        assertRows();
+        choose('B');
+        rest("B=2");
+        Share share = assertRows().get(1).getOrDefault("B", Share.ZERO);
+        assertThat(text(".core")).isEqualTo("B now has " + share.toPercent(1) + " of all keys");
+    }
+
+    private void copies() throws Exception {
+        tabTo(".slider input");
+        browser.press("End");
+        rest("-n 5");
+        JsonNode way = printed().get(0);
+        assertThat(texts(".steps li"))
+                .isEqualTo(way.get("walk")
+                        .valueStream()
+                        .map(step -> step.get("node").asString() + " "
+                                + step.get("verdict").asString().replace("same-node", "met before"))
+                        .toList());
+        assertThat(text(".core")).isEqualTo(way.get("owners").size() + " copies");
+    }
+
+    private void load() throws Exception {
+        assertThat(text("main .hint")).contains("No load yet");
+        List<String> keys = IntStream.range(0, 200)
+                .mapToObj(i -> "user:" + Math.min(i, 100))
+                .toList();
+        page.read(keys);
+        await("main .hint", " 200 commands");
+        Path file = Files.write(folder.resolve("keys"), keys);
+        JsonNode balance = CommandRun.of(
+                        "balance", "-t", page.topology().toString(), "--keys", file.toString(), "--json")
+                .json();
+        String metrics = shell(text(".commands code"));
+        List<String> expected = new ArrayList<>();
+        for (JsonNode node : balance.get("nodes")) {
+            double times = node.get("keys").asDouble()
+                    / keys.size()
+                    / node.get("share").asDouble();
+            expected.add(exact(node).toPercent(1) + String.format(Locale.ROOT, " · %.1f×", times));
+            assertThat(metrics)
+                    .contains(
+                            node.get("id") + "} " + node.get("share"),
+                            node.get("id") + ",outcome=\"answered\"} " + node.get("keys"));
+        }
+        assertThat(texts(".name")).isEqualTo(ServedPage.NODES);
+        assertThat(texts(".figure")).isEqualTo(expected);
+        String hot = CommandRun.of("owner", "-t", page.topology().toString(), "--json", "user:100")
+                .json()
+                .get("owner")
+                .asString();
+        assertThat(expected.get(ServedPage.NODES.indexOf(hot))).endsWith(" " + text(".core b"));
+        assertThat("node-" + text(".core .badge")).isEqualTo(hot);
+    }
+
+    /** The rows show the shares that the scene's commands print, before and after. Returns these shares. */
+    private List<Map<String, Share>> assertRows() throws Exception {
+        List<Map<String, Share>> shares =
+                printed().stream().map(LessonFiguresTest::shares).toList();
+        List<String> expected = new ArrayList<>();
+        shares.get(0).forEach((id, was) -> {
+            Share now = shares.get(shares.size() - 1).get(id);
+            String from = was.equals(now) ? "" : was.toPercent(1).replace("%", "→ ");
+            expected.add(from + (now == null ? "stopped" : now.toPercent(1)));
+        });
+        assertThat(texts(".figure")).hasSize(5).isEqualTo(expected);
+        return shares;
+    }
+
+    private static Map<String, Share> shares(JsonNode balance) {
+        Map<String, Share> shares = new TreeMap<>();
+        for (JsonNode node : balance.get("nodes")) {
+            shares.put(
+                    node.get("id").asString(),
+                    balance.has("counted")
+                            ? Share.of(
+                                    node.get("keys").asLong(),
+                                    balance.at("/counted/keys").asLong())
+                            : exact(node));
+        }
+        return shares;
+    }
+
+    private static Share exact(JsonNode node) {
+        String[] parts = node.get("shareExact").asString().split("/", -1);
+        return Share.of(new BigInteger(parts[0]), new BigInteger(parts[1]));
+    }
+
+    /** What the commands on the page print with --json. A real shell splits their words, and we run them here. */
+    private List<JsonNode> printed() throws Exception {
+        String words = """
+                function ./clockwise {
+                  for word; do
+                    if [[ -p $word ]]; then cat "$word" >"$0/keys"; word=$0/keys; fi
+                    printf '%s\\0' "$word"
+                  done
+                }
+                """;
+        List<JsonNode> all = new ArrayList<>();
+        for (String command : texts(".commands code")) {
+            List<String> arguments =
+                    new ArrayList<>(List.of(shell(words + command).split("\0", 0)));
+            arguments.add(1, "--json");
+            CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
+            assertThat(run.err()).as(command).isEmpty();
+            all.add(run.json());
+        }
+        return all;
+    }
+
+    private String shell(String script) throws Exception {
+        Files.writeString(folder.resolve("script"), script);
+        Process bash = new ProcessBuilder("bash", "-c", "source \"$0/script\"", folder.toString())
+                .directory(ExampleFiles.root().toFile())
+                .redirectErrorStream(true)
+                .start();
+        String out = new String(bash.getInputStream().readAllBytes(), UTF_8);
+        assertThat(bash.waitFor()).as("%s: %s", script, out).isZero();
+        return out;
+    }
+}

@@ -1,0 +1,162 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The lesson for every reader and every fleet. {@link LessonFiguresTest} checks what it says. */
+class LessonPageTest extends InBrowser {
+
+    private static final List<String> SCENES = List.of("arrival", "key", "loss", "points", "weight", "copies", "load");
+    private static final String TOKEN = "0123456789abcdef";
+
+    @AutoClose
+    private ServedPage page;
+
+    @BeforeEach
+    void serve() throws IOException {
+        page = new ServedPage(folder);
+    }
+
+    @Override
+    String home() {
+        return page.url();
+    }
+
+    private void open(String scene, double t) {
+        browser.open(page.url() + "?t=" + t + "#" + scene);
+        await("[data-scene=" + scene + "]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1440, 900, light", "1024, 768, dark", "390, 844, light"})
+    void everySceneHasItsAddressAndCanBeRead(int width, int height, String scheme) throws IOException {
+        browser.resize(width, height);
+        browser.prefer(scheme, false);
+        Set<String> places = new HashSet<>();
+        for (String scene : SCENES) {
+            open(scene, 1);
+            places.add(browser.eval(
+                            "JSON.stringify(document.querySelector('.stage > figure .disc').getBoundingClientRect())")
+                    .asString());
+            assertReadable();
+        }
+        assertThat(places).as("the ring stays in its place").hasSize(1);
+    }
+
+    @Test
+    void theWholeLessonWithItsAnswersTakesAtMost60Kilobytes() {
+        open("arrival", 1);
+        for (String scene : SCENES.subList(1, SCENES.size())) {
+            browser.press("ArrowRight");
+            await("[data-scene=" + scene + "]");
+        }
+        int bytes = browser.eval("performance.getEntries().reduce((all, each) => all + (each.encodedBodySize ?? 0), 0)")
+                .asInt();
+        assertThat(bytes).isBetween(20_000, 60_000);
+    }
+
+    @Test
+    void withLessMotionNothingTravelsAndTheEndIsTheSame() {
+        for (String scene : SCENES) {
+            browser.prefer("light", false);
+            open(scene, 1);
+            String end = text("main");
+            browser.prefer("light", true);
+            open(scene, 0);
+            for (int step = 0; step <= 20; step++) {
+                browser.press("Shift+ArrowRight");
+                assertThat(texts(".hand, .keys path:not([stroke-width=\"7.5\"])"))
+                        .as(scene)
+                        .isEmpty();
+            }
+            assertThat(text("main")).isEqualTo(end);
+        }
+    }
+
+    @Test
+    void spacePlaysAStoppedScene() {
+        open("arrival", .8);
+        assertThat(texts(".hand")).hasSize(2);
+        browser.press(" ");
+        await("[data-done=true]");
+        browser.press("ArrowLeft");
+        await("[data-scene=load]");
+    }
+
+    @Test
+    void hostileIdsStayText() throws IOException {
+        browser.resize(390, 844);
+        open("load", 1);
+        List<String> ids = new ArrayList<>(HOSTILE);
+        ids.add("w".repeat(4096));
+        page.serve(ids);
+        await("main .hint", "epoch 2");
+        assertThat(texts(".name")).containsAll(HOSTILE_SHOWN).contains(ids.get(4));
+        assertThat(texts("body img, body script")).isEmpty();
+        assertReadable();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 1000})
+    void manyNodesAreDrawnWithTheirFullNames(int nodes) throws IOException {
+        List<String> ids = IntStream.rangeClosed(1, nodes)
+                .mapToObj(i -> "sessions-" + i + ".eu-west.internal:6379")
+                .toList();
+        page.serve(ids);
+        open("load", 1);
+        await("main .hint", "epoch 2");
+        assertThat(texts(".name")).containsExactlyInAnyOrderElementsOf(ids);
+        assertThat(shapes(".arcs path")).isEqualTo(nodes);
+        assertThat(texts(".row")).allMatch(row -> row.matches("(\\d+) sessions-\\1\\..*"));
+    }
+
+    @Test
+    void anotherClusterIsChosenAndItsLostNodeIsTold() {
+        open("load", 1);
+        tabTo("select");
+        browser.press("End");
+        await(".row", "lost 100.0 % · down");
+    }
+
+    @Test
+    void aTokenIsAskedForAndKeptForTheTab() throws IOException {
+        page.restartAdmin(() -> {}, TOKEN);
+        browser.open(page.url());
+        await("dialog[open]");
+        assertReadable();
+        assertThat(browser.complaints()).isEmpty();
+        browser.type("wrong");
+        browser.press("Enter");
+        await("dialog[open] .hint", "refused");
+        browser.type(TOKEN);
+        browser.press("Enter");
+        await("[data-scene=arrival]");
+        assertThat(browser.complaints()).allMatch(line -> line.toString().contains("401"));
+        browser.forget();
+        open("load", 1);
+        assertThat(browser.eval("document.body.innerHTML + location + document.cookie + JSON.stringify(localStorage)")
+                        .asString())
+                .doesNotContain(TOKEN);
+    }
+
+    @Test
+    void aRouterThatIsAwayIsToldUntilItIsBack() throws IOException {
+        open("load", 1);
+        page.restartAdmin(() -> await(".notice", "does not answer"), null);
+        await(".notice:empty");
+        assertThat(browser.events("Runtime.exceptionThrown")).isEmpty();
+        browser.forget();
+    }
+}

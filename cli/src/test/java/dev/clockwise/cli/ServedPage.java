@@ -1,0 +1,105 @@
+package dev.clockwise.cli;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.agreement.document.DocumentFormat;
+import dev.clockwise.agreement.document.TopologyDocument;
+import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.server.Server;
+import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.testkit.RedisConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A router with its page. The cluster "cache" has four nodes at first. The one node of the cluster "other" is down. */
+final class ServedPage implements AutoCloseable {
+
+    static final List<String> NODES = List.of("node-1", "node-2", "node-3", "node-4");
+
+    private final List<EmbeddedNode> running = new ArrayList<>();
+    private final Path topology;
+    private final Server server;
+    private Admin admin;
+    private int epoch;
+
+    ServedPage(Path folder) throws IOException {
+        for (int i = 0; i < NODES.size(); i++) {
+            running.add(EmbeddedNode.start());
+        }
+        topology = folder.resolve("cache.yaml");
+        serve(NODES);
+        Files.writeString(folder.resolve("other.yaml"), "clockwise: 1\nnodes: [{ id: lost, address: '127.0.0.1:1' }]");
+        server = Server.start(ServerDocument.read(Files.writeString(folder.resolve("server.yaml"), """
+                clockwise: 1
+                threads: 1
+                clusters:
+                  - { name: cache, listen: 127.0.0.1:0, topology: cache.yaml }
+                  - { name: other, listen: 127.0.0.1:0, topology: other.yaml }
+                """)));
+        admin = Admin.start(AdminOptions.loopback(0), served());
+    }
+
+    private Served served() {
+        return Served.by(server.clusters().stream().map(Server.Served::listener).toList(), "1");
+    }
+
+    /** Replaces the nodes of the cluster "cache". Only the first four have a server. */
+    void serve(List<String> ids) throws IOException {
+        List<Node> nodes = new ArrayList<>();
+        for (int i = 0; i < ids.size(); i++) {
+            String address = i < running.size()
+                    ? "127.0.0.1:" + running.get(i).address().getPort()
+                    : "127.1." + i / 200 + "." + (1 + i % 200) + ":1";
+            nodes.add(Node.of(ids.get(i)).withAddress(address));
+        }
+        String document =
+                TopologyDocument.write(Topology.of(SlotsRule.NATIVE, nodes).withEpoch(++epoch), DocumentFormat.YAML);
+        Files.move(
+                Files.writeString(topology.resolveSibling("next.yaml"), document),
+                topology,
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Sends one command for each key. */
+    void read(List<String> keys) throws IOException {
+        try (RedisConnection client = new RedisConnection(
+                server.clusters().get(0).listener().address().getPort())) {
+            for (String key : keys) {
+                client.send("STRLEN", key);
+                client.readNumber();
+            }
+        }
+    }
+
+    /** Stops the admin, does something, and starts the admin again at its address. */
+    void restartAdmin(Runnable meanwhile, @Nullable String token) throws IOException {
+        AdminOptions options = new AdminOptions(admin.address(), token, null);
+        admin.close();
+        meanwhile.run();
+        admin = Admin.start(options, served());
+    }
+
+    Path topology() {
+        return topology;
+    }
+
+    String url() {
+        return admin.pageUrl();
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+        server.close();
+        running.forEach(EmbeddedNode::close);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.Balance;
+import dev.clockwise.router.fleet.View;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Each node's share, and how many commands it got. It only reads counters, so it takes no time from an event loop. */
+final class LoadPage implements Page {
+
+    private final Served served;
+
+    LoadPage(Served served) {
+        this.served = served;
+    }
+
+    @Override
+    public Answer answer(Query query) {
+        query.allow("cluster");
+        ServedCluster cluster = served.askedOrAll(query).get(0);
+        View view = cluster.fleet().view();
+        Balance balance = cluster.shares().of(view);
+        Map<String, Long> commands = new HashMap<>();
+        NodeCounts.of(cluster.fleet()).forEach(each -> commands.put(each.node(), each.callsWithKeys()));
+        Map<String, String> states = new HashMap<>();
+        cluster.fleet()
+                .statuses()
+                .forEach(
+                        each -> states.put(each.node().id(), each.state().name().toLowerCase(Locale.ROOT)));
+        return Answer.json(
+                200,
+                json -> json.text("cluster", cluster.name())
+                        .array("clusters", served.clusters(), each -> json.text(each.name()))
+                        .number("port", cluster.port())
+                        .number("epoch", view.topology().epoch())
+                        .text("method", balance.method().toString())
+                        .array(
+                                "nodes",
+                                balance.nodes(),
+                                each -> json.object(() -> json.text(
+                                                "id", each.node().id())
+                                        .text(
+                                                "state",
+                                                states.getOrDefault(each.node().id(), "connecting"))
+                                        .number("share", each.share().toDouble())
+                                        .count(
+                                                "commands",
+                                                commands.getOrDefault(
+                                                        each.node().id(), 0L)))));
+    }
+}

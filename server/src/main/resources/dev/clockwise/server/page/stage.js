@@ -1,0 +1,124 @@
+// The stage that the lesson (lesson.js) and a plan (plan.js) share: words on the left, the ring on the right, time below.
+//
+// A scene is { ms, view(t, pointer), pick(pointer) }. Its view is the whole picture at the time t:
+//   { title, text, panel or twin, disc, commands, tip }. A disc and its twin are { drawing, core, caption }.
+// A pointer is { turn, radius } on a disc. The stage draws the view anew for each frame, and lit-html changes what differs.
+import { html, noChange, nothing, render } from './lit-html.js';
+import { Clock, clamp } from './motion.js';
+import { BOX, ahead } from './ring.js';
+
+const REST = 550;
+const ICONS = {
+  Pause: 'M3 2h4v14H3zM11 2h4v14h-4z',
+  Play: 'M4 1.5v15l12-7.5z',
+  Replay: 'M9 3V0L4 4.5 9 9V6a4.5 4.5 0 1 1-4.5 4.5H1.5A7.5 7.5 0 1 0 9 3z',
+};
+
+/** With ?t=0.5 in the address, each scene opens stopped at that time. */
+const frozen = parseFloat(new URLSearchParams(location.search).get('t'));
+const clock = new Clock(draw);
+let scene, around, pointer, drawnPanel;
+
+/** Shows a scene and plays it once. Around it are { id, links: [{ id, name }], action: { name, run } }. */
+export function show(next, nextAround) {
+  [scene, around, pointer] = [next, nextAround, undefined];
+  if (Number.isNaN(frozen)) clock.play(scene.ms, 0, REST);
+  else clock.stopAt(frozen);
+}
+
+export const play = (from = 0) => clock.play(scene.ms, from);
+export const stop = (t = clock.t) => clock.stopAt(t);
+const toggle = () => clock.running ? stop() : play(clock.t < 1 ? clock.t : 0);
+
+export function draw() {
+  if (!scene) return;
+  const { title, text, panel, twin, disc, commands = [], tip } = scene.view(clock.t, pointer);
+  render(html`
+    <main data-scene=${around.id} data-done=${clock.t === 1}>
+      <p class="brand">
+        <svg viewBox="-12 -12 24 24" aria-hidden="true"><circle r="9" /><path class="c4" d="M0-9A9 9 0 0 1 9 0" /></svg>Clockwise
+      </p>
+      <div class="stage">
+        <div class="left ${twin ? 'with-twin' : ''}">
+          <div class="say" aria-live="polite"><h1>${title}</h1><p>${text}</p></div>
+          ${twin ? figure(twin) : html`<div class="panel">${panel === drawnPanel ? noChange : panel}</div>`}
+        </div>
+        ${figure(disc)}
+      </div>
+      <p class="commands">
+        ${commands.length ? html`<span>The same figures:</span>${commands.map(command => html`<code>${command}</code>`)}` : nothing}
+      </p>
+      <p class="spoken" aria-live="polite">${clock.t === 1 && !scene.live ? [twin?.core, ' ', disc.core] : nothing}</p>
+      ${tip ? html`<p class="tip" .style=${`--x:${pointer.x}px;--y:${pointer.y}px`}>${tip}</p>` : nothing}
+    </main>
+    ${time()}`, document.getElementById('page'));
+  drawnPanel = panel; // a scene with many rows gives the same panel again
+}
+
+const figure = ({ drawing, core, caption }) => html`
+  <figure>
+    <div class="disc" @pointermove=${point} @pointerdown=${point} @pointerleave=${point} @click=${pick}>
+      <svg viewBox="${-BOX / 2} ${-BOX / 2} ${BOX} ${BOX}" aria-hidden="true">${drawing}</svg>
+      <p class="core">${core}</p>
+    </div>
+    <figcaption>${caption}</figcaption>
+  </figure>`;
+
+function pointerOf({ currentTarget, clientX: x, clientY: y }) {
+  const box = currentTarget.getBoundingClientRect();
+  const right = x - box.x - box.width / 2, down = y - box.y - box.height / 2;
+  return { x, y, turn: ahead(0, Math.atan2(right, -down) / 2 / Math.PI), radius: Math.hypot(right, down) * BOX / box.width };
+}
+
+const pick = event => scene.pick?.(pointerOf(event));
+
+function point(event) {
+  pointer = event.type === 'pointerleave' ? undefined : pointerOf(event);
+  if (!clock.running) draw();
+}
+
+/** One bar is the progress, the scrubber and the table of contents. */
+function time() {
+  const { id, links, action } = around, now = links.findIndex(link => link.id === id);
+  const button = clock.running ? 'Pause' : clock.t < 1 ? 'Play' : 'Replay';
+  return html`
+    <nav class="time" aria-label="Scenes">
+      <button class="play" aria-label=${button} title="${button} (space)" @click=${toggle}>
+        <svg viewBox="0 0 18 18" aria-hidden="true"><path d=${ICONS[button]} /></svg>
+      </button>
+      <ol>${links.map((link, i) => html`
+        <li><a href="#${link.id}" draggable="false" aria-current=${i === now ? 'step' : nothing}
+            @pointerdown=${i === now ? scrub : nothing} @pointermove=${i === now ? scrub : nothing}
+            @click=${i === now ? stay : nothing}>
+          <i><i .style=${`scale:${clamp(now + clock.t - i).toFixed(3)} 1`}></i></i><span>${link.name}</span>
+        </a></li>`)}
+      </ol>
+      <button class="act ${clock.t === 1 ? 'due' : ''}" @click=${action.run}>${action.name}</button>
+    </nav>`;
+}
+
+const stay = event => event.preventDefault();
+
+function scrub({ type, currentTarget: bar, pointerId, clientX }) {
+  if (type === 'pointerdown') bar.setPointerCapture(pointerId);
+  if (!bar.hasPointerCapture(pointerId)) return;
+  const box = bar.getBoundingClientRect();
+  stop((clientX - box.x) / box.width);
+}
+
+/** Goes to the scene before (-1) or after (1). It counts from the address, because that scene may still be loading. */
+export function step(direction) {
+  const { links } = around, now = Math.max(0, links.findIndex(link => `#${link.id}` === location.hash));
+  location.hash = links.at((now + direction) % links.length).id;
+}
+
+addEventListener('resize', draw);
+addEventListener('keydown', event => {
+  if (!scene || event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, select, dialog')) return;
+  const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+  if (direction && event.shiftKey) stop(clock.t + direction * .05);
+  else if (direction) step(direction);
+  else if (event.key === ' ' && !event.target.closest('button, .rows')) toggle();
+  else return;
+  event.preventDefault();
+});
