@@ -106,6 +106,11 @@ abstract class InBrowser {
                                 "axe.run({ preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
                 .as(where)
                 .isEmpty();
+        assertNothingOverlaps();
+    }
+
+    void assertNothingOverlaps() {
+        String where = browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(browser.eval("document.documentElement.scrollWidth <= innerWidth")
                         .asBoolean())
                 .as(where)

@@ -173,7 +173,7 @@ class LessonFiguresTest extends InBrowser {
                         .map(step -> step.get("node").asString() + " "
                                 + step.get("verdict").asString().replace("same-node", "met before"))
                         .toList());
-        assertThat(text(".core")).isEqualTo(way.get("owners").size() + " copies");
+        assertThat(text(".core")).isEqualTo(way.get("owners").size() + " nodes keep it");
     }
 
     private void load() throws Exception {
@@ -216,7 +216,7 @@ class LessonFiguresTest extends InBrowser {
         List<String> expected = new ArrayList<>();
         shares.get(0).forEach((id, was) -> {
             Share now = shares.get(shares.size() - 1).get(id);
-            String from = was.equals(now) ? "" : was.toPercent(1).replace("%", "→ ");
+            String from = now != null && was.equals(now) ? "" : was.toPercent(1).replace("%", "→ ");
             expected.add(from + (now == null ? "stopped" : now.toPercent(1)));
         });
         assertThat(texts(".figure")).hasSize(5).isEqualTo(expected);

@@ -51,7 +51,12 @@ class LessonPageTest extends InBrowser {
                             "JSON.stringify(document.querySelector('.stage > figure .disc').getBoundingClientRect())")
                     .asString());
             assertReadable();
+            for (int step = 0; step < 20; step++) {
+                browser.press("Shift+ArrowLeft");
+                assertNothingOverlaps();
+            }
         }
+        assertThat(texts(".time a")).hasSameSizeAs(SCENES);
         assertThat(places).as("the ring stays in its place").hasSize(1);
     }
 
@@ -75,12 +80,18 @@ class LessonPageTest extends InBrowser {
             String end = text("main");
             browser.prefer("light", true);
             open(scene, 0);
+            Set<String> trails = new HashSet<>();
             for (int step = 0; step <= 20; step++) {
                 browser.press("Shift+ArrowRight");
+                trails.add(browser.eval("document.querySelector('.trail')?.getAttribute('d') ?? ''")
+                        .asString());
                 assertThat(texts(".hand, .keys path:not([stroke-width=\"7.5\"])"))
                         .as(scene)
                         .isEmpty();
             }
+            assertThat(trails)
+                    .as("a key only stands at nodes")
+                    .hasSizeLessThanOrEqualTo(2 + texts(".steps li").size());
             assertThat(text("main")).isEqualTo(end);
         }
     }
@@ -120,6 +131,50 @@ class LessonPageTest extends InBrowser {
         assertThat(texts(".name")).containsExactlyInAnyOrderElementsOf(ids);
         assertThat(shapes(".arcs path")).isEqualTo(nodes);
         assertThat(texts(".row")).allMatch(row -> row.matches("(\\d+) sessions-\\1\\..*"));
+    }
+
+    @Test
+    void nodesKeepTheirColoursWhenAnotherJoins() throws IOException {
+        open("load", 1);
+        page.serve(List.of("node-1", "node-2", "node-3", "node-4", "node-0"));
+        await("main .hint", "epoch 2");
+        assertThat(text(".row .badge.c0")).isEqualTo("1");
+    }
+
+    @Test
+    void commandsOfAnEarlierTopologyAreNoLoad() throws IOException {
+        open("load", 1);
+        page.read(List.of("a", "b", "c"));
+        await("main .hint", "3 commands");
+        page.serve(ServedPage.NODES.subList(0, 3));
+        await("main .hint", "epoch 2");
+        open("load", 1);
+        assertThat(text("main .hint")).contains("No load yet");
+    }
+
+    @Test
+    void nextCanBePressedWhileASceneFades() {
+        open("key", 1);
+        assertThat(browser.eval("""
+                document.startViewTransition().ready.then(() => {
+                  const next = document.querySelector('.time .act'), box = next.getBoundingClientRect();
+                  return document.elementFromPoint(box.x + 30, box.y + 20) === next;
+                })
+                """).asBoolean()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"390, 664", "844, 390"})
+    void theRingIsInSightInALowWindow(int width, int height) {
+        browser.resize(width, height);
+        for (String scene : SCENES) {
+            open(scene, 1);
+            assertNothingOverlaps();
+            assertThat(browser.eval("document.querySelector('.stage > figure .disc').getBoundingClientRect().bottom")
+                            .asDouble())
+                    .as(scene)
+                    .isLessThan(height - 50);
+        }
     }
 
     @Test

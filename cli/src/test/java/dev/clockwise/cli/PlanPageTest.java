@@ -65,6 +65,7 @@ class PlanPageTest extends InBrowser {
                 "-t weighted.yaml --weight big-2=1.5",
                 "-t sessions.yaml --placement slots",
                 "--nodes a,b --placement rendezvous --add c",
+                "--nodes a,b --add c=0.01",
                 "--nodes a --remove a",
                 "--nodes a=0 --add b")) {
             CommandRun run = plan(change.split(" ", -1));
@@ -87,6 +88,7 @@ class PlanPageTest extends InBrowser {
             assertThat(texts(".arcs:nth-of-type(4) path"))
                     .as("strong colours after")
                     .hasSize(1);
+            assertThat(text("td")).contains("max/mean | 1.071 | 1.096", "cache-1 | cache-5 | 6.24 %");
             assertReadable();
         }
         ByteArrayOutputStream packed = new ByteArrayOutputStream();

@@ -113,11 +113,18 @@ public final class Admin implements AutoCloseable {
         }
         Lane lane = new Lane(1, PAGE_REQUESTS);
         Map<String, Page> facts = Map.of(
-                "/page/keys", LessonPages::keys,
-                "/page/frame", LessonPages::frame,
-                "/page/count", LessonPages::count,
-                "/page/walk", LessonPages::walk,
-                "/page/load", new LoadPage(served));
+                "/page/keys",
+                LessonPages::keys,
+                "/page/frame",
+                LessonPages::frame,
+                "/page/modulo",
+                LessonPages::modulo,
+                "/page/count",
+                LessonPages::count,
+                "/page/walk",
+                LessonPages::walk,
+                "/page/load",
+                new LoadPage(served));
         facts.forEach((path, page) ->
                 pages.put(path, lane.of(query -> page.answer(query).withGzip())));
     }

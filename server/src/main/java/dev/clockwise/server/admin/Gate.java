@@ -21,13 +21,14 @@ final class Gate {
     /**
      * The refusal of a request; null where it is let in.
      *
-     * @param open whether it asks for something that needs no token
+     * @param needsNoToken whether it asks for a file of the page
      * @param authorization the header of this name; null for none
      * @param host the header of this name; null for none
      */
     @Nullable
-    Answer refuse(boolean open, String method, String target, @Nullable String authorization, @Nullable String host) {
-        if (token != null && !open && !knows(token, authorization)) {
+    Answer refuse(
+            boolean needsNoToken, String method, String target, @Nullable String authorization, @Nullable String host) {
+        if (token != null && !needsNoToken && !knows(token, authorization)) {
             return Answer.error(401, "a token is needed: send Authorization: Bearer and the admin's token")
                     .with("WWW-Authenticate", "Bearer");
         }

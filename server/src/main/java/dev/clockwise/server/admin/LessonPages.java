@@ -22,9 +22,12 @@ final class LessonPages {
 
     static Answer frame(Query query) {
         query.allow("nodes", "points", "nodesAfter", "pointsAfter");
-        List<Node> nodes = nodes(query, query.text("nodesAfter") == null ? "nodes" : "nodesAfter");
-        Placement after = Lesson.ring(nodes, query.whole("pointsAfter", points(query), MOST_POINTS));
-        return Answer.json(200, json -> Lesson.frame(json, ring(query), after));
+        return Answer.json(200, json -> Lesson.frame(json, ring(query), ringAfter(query)));
+    }
+
+    static Answer modulo(Query query) {
+        query.allow("nodes", "nodesAfter");
+        return Answer.json(200, json -> Lesson.modulo(json, ring(query), ringAfter(query)));
     }
 
     static Answer count(Query query) {
@@ -40,6 +43,11 @@ final class LessonPages {
 
     private static Placement ring(Query query) {
         return Lesson.ring(nodes(query, "nodes"), points(query));
+    }
+
+    private static Placement ringAfter(Query query) {
+        List<Node> nodes = nodes(query, query.text("nodesAfter") == null ? "nodes" : "nodesAfter");
+        return Lesson.ring(nodes, query.whole("pointsAfter", points(query), MOST_POINTS));
     }
 
     private static int points(Query query) {

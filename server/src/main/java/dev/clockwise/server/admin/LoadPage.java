@@ -11,8 +11,14 @@ final class LoadPage implements Page {
 
     private final Served served;
 
+    /** The epoch of each cluster when counting began. */
+    private final Map<String, Long> firstEpochs = new HashMap<>();
+
     LoadPage(Served served) {
         this.served = served;
+        served.clusters()
+                .forEach(each -> firstEpochs.put(
+                        each.name(), each.fleet().view().topology().epoch()));
     }
 
     @Override
@@ -34,6 +40,7 @@ final class LoadPage implements Page {
                         .array("clusters", served.clusters(), each -> json.text(each.name()))
                         .number("port", cluster.port())
                         .number("epoch", view.topology().epoch())
+                        .count("firstEpoch", firstEpochs.get(cluster.name()))
                         .text("method", balance.method().toString())
                         .array(
                                 "nodes",

@@ -75,16 +75,20 @@ public final class Lesson {
                 position -> json.number(Frame.rounded(Frame.turn(HASH.space(), position))));
     }
 
-    /** Writes the frame of a change, its points, and who owns each drawn key on the ring and under modulo. */
+    /** Writes the frame of a change, its points, and who owns each drawn key. */
     public static void frame(Json json, Placement before, Placement after) {
         new Frame(Movement.between(before, after), Integer.MAX_VALUE).write(json);
         json.object("points", () -> {
             points(json, "before", before);
             points(json, "after", after);
         });
+        json.object("keys", () -> owners(json, before, after));
+    }
+
+    /** Writes who owns each drawn key if modulo places them on the nodes of these rings. */
+    public static void modulo(Json json, Placement before, Placement after) {
         ModuloRule modulo = new ModuloRule(HASH);
-        owners(json, "keys", before, after);
-        owners(json, "modulo", modulo.place(before.topology()), modulo.place(after.topology()));
+        owners(json, modulo.place(before.topology()), modulo.place(after.topology()));
     }
 
     /** Writes the points of a ring, or none if they are too many to get a letter each. */
@@ -107,8 +111,8 @@ public final class Lesson {
                         .number("turn", Frame.rounded(Frame.turn(HASH.space(), point.getKey())))));
     }
 
-    private static void owners(Json json, String name, Placement before, Placement after) {
-        json.object(name, () -> json.text("before", letters(before)).text("after", letters(after)));
+    private static void owners(Json json, Placement before, Placement after) {
+        json.text("before", letters(before)).text("after", letters(after));
     }
 
     private static String letters(Placement placement) {

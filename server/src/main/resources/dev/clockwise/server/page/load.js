@@ -7,6 +7,7 @@ import { needsToken, oneAtATime, pause } from './server.js';
 import { draw } from './stage.js';
 
 const EVERY = 2000, WINDOW = 10000;
+const CAPTION = 'A node’s arcs are joined. Width: share. Height: load.';
 const HEIGHT = 62, ROOM = 90;
 
 /** From so many times its share on, a node is named and listed first. */
@@ -17,38 +18,34 @@ class Meter {
   #samples = [];
   #load;
 
-  /** Takes an answer, and returns { commands, all, when }. While no command comes, the last load stays. */
-  add({ cluster, epoch, nodes }) {
-    const now = { cluster, epoch, time: performance.now(), commands: nodes.map(node => node.commands) };
-    const last = this.#samples.at(-1);
-    const restarted = last?.commands.some((commands, i) => commands > now.commands[i]);
-    if (last?.cluster === cluster && (last.epoch !== epoch || last.commands.length !== nodes.length)) {
-      this.#begin(nodes.map(() => 0));
-    } else if (last?.cluster !== cluster || restarted) {
-      this.#begin(now.commands);
-    } else if (sum(now.commands) > sum(last.commands)) {
-      const old = this.#samples[0];
-      const when = `in the last ${Math.round((now.time - old.time) / 1000)} s`;
-      this.#load = { commands: now.commands.map((commands, i) => commands - old.commands[i]), when, recent: true };
+  /** Takes an answer, and returns { commands by id, all, when }. While no command comes, the last load stays. */
+  add({ cluster, epoch, firstEpoch, nodes }) {
+    const now = { cluster, epoch, time: performance.now(), commands: new Map(nodes.map(node => [node.id, node.commands])) };
+    const since = sample => new Map(nodes.map(({ id, commands }) => [id, commands - (sample.commands.get(id) ?? 0)]));
+    const last = this.#samples.at(-1), added = last?.cluster === cluster && [...since(last).values()];
+    if (!added || added.some(commands => commands < 0)) {
+      this.#samples = [];
+      // Commands under an earlier topology say nothing about the shares of this one.
+      this.#load = { commands: epoch === firstEpoch ? now.commands : since(now), when: 'since the router started' };
+    } else if (sum(added) || last.epoch !== epoch) {
+      const old = this.#samples.find(sample => sample.epoch === epoch) ?? last;
+      this.#load = { commands: since(old), when: `in the last ${Math.round((now.time - old.time) / 1000)} s`, recent: true };
     } else if (this.#load.recent) {
       this.#load.when = 'before it went quiet';
     }
     this.#samples = [...this.#samples.filter(sample => now.time - sample.time < WINDOW - EVERY / 2), now];
-    return { ...this.#load, all: sum(this.#load.commands) };
-  }
-
-  #begin(commands) {
-    this.#samples = [];
-    this.#load = { commands, when: 'since the router started' };
+    return { ...this.#load, all: sum([...this.#load.commands.values()]) };
   }
 }
 
 /** One arc for each node, in the order of names. `times` is its load over its share. */
 function wheelOf(answer, load, earlier) {
-  const facts = new Map(answer.nodes.map((node, i) => [node.id, { ...node, load: load.commands[i] / load.all || 0 }]));
+  const facts = new Map(answer.nodes.map(node => [node.id, { ...node, load: load.commands.get(node.id) / load.all || 0 }]));
   const heights = new Map(earlier?.arcs.map(arc => [arc.id, arc.times]));
+  // A node keeps its colour when others come and go.
+  const colours = earlier?.cluster === answer.cluster ? earlier.colours : new Map();
   let turn = 0;
-  const arcs = [...looks(inOrder([...facts.keys()])).values()].map(node => {
+  const arcs = [...looks(inOrder([...facts.keys()]), colours).values()].map(node => {
     const each = facts.get(node.id), gap = Math.min(.002, each.share / 12);
     turn += each.share;
     return {
@@ -59,7 +56,7 @@ function wheelOf(answer, load, earlier) {
   // Only trouble changes the order of the rows. Else they would jump with each answer.
   const trouble = arc => arc.hollow && arc.share ? Number.MAX_VALUE : arc.times >= BUSY ? Math.round(arc.times * 10) : 0;
   const listed = arcs.length > 6 ? arcs.toSorted((a, b) => trouble(b) - trouble(a)) : arcs;
-  return { ...answer, arcs, listed, load, busiest: arcs.toSorted((a, b) => b.times - a.times)[0] };
+  return { ...answer, colours, arcs, listed, load, busiest: arcs.toSorted((a, b) => b.times - a.times)[0] };
 }
 
 function drawing({ arcs, listed }, t, changed) {
@@ -110,9 +107,10 @@ export async function load(ask) {
   const meter = new Meter(), change = new Clock(draw);
   const address = new URL('metrics', location.origin + location.pathname).href;
   const header = needsToken ? ' -H "Authorization: Bearer $TOKEN"' : '';
-  let query = {}, wheel, panel;
+  const query = {};
+  let wheel, panel;
   const choose = cluster => {
-    query = { cluster };
+    query.cluster = cluster; // also for a question that is being repeated
     refresh();
   };
   const refresh = oneAtATime(async () => {
@@ -138,9 +136,9 @@ export async function load(ask) {
       const under = pointer?.radius > 160 && pointer.radius < OUTSIDE + ROOM && wheel.arcs.find(arc => pointer.turn < arc.to);
       return {
         title: 'Who works too hard?',
-        text: 'These are your own nodes, live. Width is a node’s share, height its load. Over the line, it gets more than its share.',
+        text: 'Your own nodes, live. Beyond the line, a node gets more commands than its share of the keys. Often a few hot keys are the cause.',
         panel,
-        disc: { drawing: drawing(wheel, t, travel(change.t, 0, 1)), core: coreOf(wheel) },
+        disc: { drawing: drawing(wheel, t, travel(change.t, 0, 1)), core: coreOf(wheel), caption: CAPTION },
         tip: under && html`<bdi>${under.node.name}</bdi> · share ${percent(under.share)} % · load ${percent(under.load)} %`,
         commands: [`curl -s${header} ${quoted(address)} | grep -E 'share_ratio|commands_total'`],
       };

@@ -30,8 +30,9 @@ export function quoted(word) {
 /** Sorts ids as people do: node-2 comes before node-10. */
 export const inOrder = ids => ids.toSorted(new Intl.Collator('en', { numeric: true }).compare);
 
-/** The look of each id: a colour, a name, and a short mark that no other node has. */
-export function looks(ids) {
+/** The look of each id: a colour, a name, and a short mark that no other node has. `colours` remembers those given. */
+export function looks(ids, colours = new Map()) {
+  for (const id of ids) if (!colours.has(id)) colours.set(id, `c${colours.size % COLOURS}`);
   const initial = id => id.match(/^[a-z]/i)?.[0];
   const number = (id, which) => id.match(/(?<!\d)\d{1,4}(?!\d)/g)?.at(which) ?? initial(id);
   // Letters, because a number that is not the one in the name would mislead.
@@ -43,7 +44,7 @@ export function looks(ids) {
     (id, i) => letters(i),
   ];
   const marks = ways.map(way => ids.map(way)).find(all => all.every(Boolean) && new Set(all).size === ids.length);
-  return new Map(ids.map((id, i) => [id, { id, name: plain(id), mark: marks[i], colour: `c${i % COLOURS}` }]));
+  return new Map(ids.map((id, i) => [id, { id, name: plain(id), mark: marks[i], colour: colours.get(id) }]));
 }
 
 export const badge = (node, kind = '') =>

@@ -15,7 +15,8 @@ const arcs = frame.arcs.map(arc => ({ ...arc, before: nodeAt(arc.before), after:
 
 const [had, has] = ['before', 'after'].map(side => frame.nodes.filter(node => node[side]).length);
 const title = !frame.moved ? 'No key moves.' : had === has ? 'What this change moves.' : `From ${plural(had, 'node')} to ${count(has)}.`;
-const caption = `Inside: before. Outside: after.${frame.layout === 'wheel' ? ' Keys are sorted by node.' : ''}`;
+const caption = `Inside: before. Outside: after.${frame.layout === 'wheel' ? ' Keys are sorted by node.' : ''}`
+  + (arcs.some(arc => arc.after.colour === 'several') ? ' Grey: to several nodes.' : '');
 const moved = `of keys move (${frame.method})`;
 
 const list = frame.nodes.map(({ id, before, after }) => {
@@ -52,27 +53,30 @@ function view(t, pointer) {
     title,
     text: changes.slice(0, 2).join('; ') + (changes.length > 2 ? '; and more.' : '.'),
     panel,
-    disc: { drawing: drawing(t), core: core('', shareText(frame.moved), moved), caption },
+    disc: { drawing: drawing(t), core: core('', html`${percent(frame.moved, 1)}<small> %</small>`, moved), caption },
     tip: under && html`<bdi>${under.before.name}</bdi> ${moves(under) ? html`→ <bdi>${under.after.name}</bdi>` : 'keeps these keys'}`,
   };
 }
 
-const shortened = name => [...name].length > 24 ? `${[...name].slice(0, 23).join('')}…` : name;
+/** Leaves out the middle: names often differ only at their ends. */
+const shortened = ([...name]) => (name.length > 30 ? [...name.slice(0, 15), '…', ...name.slice(-14)] : name).join('');
 
 /** The last picture with its words, all in SVG. */
 const picture = () => html`
-  <svg class="picture" viewBox="-850 -350 1200 730" width="1200" height="730">
-    <rect x="-850" y="-350" width="1200" height="730" />
+  <svg class="picture" viewBox="-850 -350 1220 760" width="1220" height="760">
+    <rect x="-850" y="-350" width="1220" height="760" />
     <text x="-810" y="-280" font-size="40" font-weight="700">${title}</text>
     ${list.slice(0, LEGEND).map(({ node, was, now }, i) => svg`
       <g transform="translate(-800 ${i * 34 - 220})" font-size="18">
-        <circle class=${node.colour} cy="-6" r="10" /><text x="22">${shortened(node.name)}</text>
-        <text x="420" text-anchor="end">${percent(was)} → ${percent(now)} %</text>
+        <g class="pin ${node.colour}" transform="translate(0 -6) scale(.8)"><circle r="15" /><text data-length=${node.mark.length}>${node.mark}</text></g>
+        <text x="22" font-family="monospace" font-size="15">${shortened(node.name)}</text>
+        <text x="440" text-anchor="end">${percent(was)} → ${percent(now)} %</text>
       </g>`)}
     <text x="-810" y="330" font-size="18">${list.length > LEGEND ? `and ${plural(list.length - LEGEND, 'more node')}` : ''}</text>
+    <text x="-810" y="390" font-size="13">${warning}</text>
     ${drawing(1)}
     <g text-anchor="middle" font-size="20">
-      <text y="20" font-size="76" font-weight="700">${percent(frame.moved)} %</text>
+      <text y="20" font-size="76" font-weight="700">${percent(frame.moved, 1)} %</text>
       <text y="56">${moved}</text><text y="356">${caption}</text>
     </g>
   </svg>`;

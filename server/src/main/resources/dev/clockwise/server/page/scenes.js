@@ -1,7 +1,7 @@
 // The six scenes on the lesson's ring. Each asks the server for its facts and returns a scene, as stage.js describes it.
 import { html, nothing } from './lit-html.js';
 import { calm, during, eased, mix, travel } from './motion.js';
-import { badge, core, count, looks, percent, quoted, rows, shareText, slider } from './parts.js';
+import { badge, core, count, looks, percent, plural, quoted, rows, shareText, slider } from './parts.js';
 import { BAND, Swarm, Sweep, ahead, band, circled, hand, moves, pins, sectors, track, trail, zoom } from './ring.js';
 import { oneAtATime } from './server.js';
 import { play, stop } from './stage.js';
@@ -36,10 +36,11 @@ function keys(owners, sweep, { pale = () => 0, lift = 0 }) {
 }
 
 export async function arrival(ask) {
-  const frame = await frameOf(ask, { nodes: without('E'), nodesAfter: ALL });
+  const change = { nodes: without('E'), nodesAfter: ALL };
+  const [frame, modulo] = await Promise.all([frameOf(ask, change), ask('modulo', change)]);
   const start = frame.arcs.find(moves).from;
   const moving = owners => swarm.keys.filter(key => owners.before[key.number] !== owners.after[key.number]);
-  const byModulo = moving(frame.modulo), byRing = moving(frame.keys);
+  const byModulo = moving(modulo), byRing = moving(frame.keys);
   const fate = ({ before, after }, { number }) =>
     before[number] === after[number] ? `stays on ${after[number]}` : `${before[number]} → ${after[number]}`;
   return {
@@ -55,18 +56,18 @@ export async function arrival(ask) {
       const nodes = pointsOf(frame, 'after').map(pin => ({ ...pin, shown: pin.node.id === 'E' ? arrived : 1 }));
       return {
         title: 'A fifth node arrives.',
-        text: 'Each dot is a key, in the colour of its node. A key that changes colour must move.',
+        text: 'Each dot is a key, in the colour of its node (server). Bright keys must move, pale ones stay.',
         twin: {
-          drawing: [track, keys(frame.modulo, sweep, { pale }), marks],
+          drawing: [track, keys(modulo, sweep, { pale }), marks],
           core: counted(`hash mod ${arrived > .5 ? 5 : 4}`, byModulo),
-          caption: 'Divide by 5, not by 4: most remainders change.',
+          caption: 'The remainder picks the node. Most remainders change.',
         },
         disc: {
           drawing: [band(frame.arcs, sweep, { pale: during(t, .8, .95), lift }), keys(frame.keys, sweep, { pale, lift }), marks, pins(nodes)],
           core: counted('the ring', byRing),
-          caption: html`${named('E')} takes one arc. All other keys stay.`,
+          caption: html`Consistent hashing: ${named('E')} takes just one arc.`,
         },
-        tip: key && `${key.name} · mod: ${fate(frame.modulo, key)} · ring: ${fate(frame.keys, key)}`,
+        tip: key && `${key.name} · mod: ${fate(modulo, key)} · ring: ${fate(frame.keys, key)}`,
         commands: [command('plan', without('E'), 1, '--add E --keys <(examples/make-keys 1000)')],
       };
     },
@@ -95,7 +96,7 @@ export async function key(ask) {
       handAt = mix(handFrom, way.turn, travel(t, .1, .36));
       return {
         title: 'Every key has its place.',
-        text: 'Its hash is a place on the ring. From there it walks clockwise, and the first node it meets keeps it.',
+        text: 'A hash turns each name into a place on the ring, for keys and for nodes. A key walks clockwise, and the first node it meets keeps it.',
         panel: html`
           <label class="label" for="typed">Type any key</label>
           <input class="field ${typed.length > 14 ? 'long' : ''}" id="typed" .value=${typed} maxlength="100" autocomplete="off"
@@ -154,10 +155,10 @@ export async function loss(ask) {
         ({ ...pin, hollow: begun && pin.node === lost, size: pin.node === heir ? 1 + .25 * travel(t, .32, .78) : 1 }));
       return {
         title: html`${badge(lost)} stops. <br>${badge(heir)} takes everything.`,
-        text: 'Its keys walk on to the next node, all to the same one. Could yours bear that?',
+        text: html`All keys of ${badge(lost)} now belong to the next node. Could one of your servers take so much more?`,
         panel: html`
           ${rows(shareRows(frame, done, { begun, chosen: lost.id }), { full: .56, choose, verb: 'Stop' })}
-          <p class="hint">Shares of the ring, exact. Choose another node to stop.</p>`,
+          <p class="hint">Exact shares of the ring. Press another node to stop it.</p>`,
         disc: {
           drawing: [band(frame.arcs, sweep, { pale, lift }), keys(frame.keys, sweep, { pale: () => pale, lift }), pins(nodes, { choose })],
           core: core(html`${badge(heir)} now has`, `${mix(1, last, done).toFixed(last >= 10 ? 0 : last < 1.05 ? 2 : 1)}×`, 'as many keys'),
@@ -173,7 +174,7 @@ function scattered(frame, done, out) {
   const sweep = new Sweep(done, frame.arcs[0].from);
   const stopped = frame.nodes.find(each => !each.after)?.node;
   const marks = (side, shown) => pins(pointsOf(frame, side).map(pin =>
-    ({ ...pin, shown: shown(sweep.passed(pin.turn)), hollow: pin.node === stopped })));
+    ({ ...pin, shown: shown(sweep.passed(pin.turn)), hollow: pin.node === stopped, size: zoom() > 1 ? .8 : 1 })));
   return [
     band(frame.arcs, sweep, { pale: out, lift: 5 * (calm ? Math.round(out) : out) }),
     keys(frame.keys, sweep, { pale: () => out }),
@@ -219,6 +220,7 @@ export async function points(ask) {
       const { frame, from, to, start, end, counted, heirs } = script.findLast(each => each.start <= t) ?? script[0];
       const part = during(t, start, end), done = eased(part, to.stopped ? .25 : 0, 1);
       const { points, stopped } = shown = done > .5 || to.stopped ? to : { points: from.points };
+      if (wanted === to && shown === to) wanted = undefined;
       const balance = nodes => command('balance', nodes, points, '--keys <(examples/make-keys)');
       return {
         title: html`More points, <br>fairer shares.`,
@@ -226,7 +228,7 @@ export async function points(ask) {
         panel: html`
           ${slider('Points for each node', [1, 3, 10, 30, 100, 300, 1000], (wanted ?? shown).points, points => want({ points }))}
           ${rows(shareRows(frame, done, { begun: !!stopped, chosen: stopped, lines: true }), { full: .56, choose, verb: 'Stop' })}
-          <p class="hint">Counted over ${count(counted)} keys. Line: an even share.</p>`,
+          <p class="hint">Counted over ${count(counted)} keys. The line is an even share.</p>`,
         disc: {
           drawing: scattered(frame, done, stopped ? eased(part, 0, .2) : 0),
           core: stopped
@@ -257,7 +259,7 @@ export async function weight(ask) {
         text: html`${named(chosen)} gets ${2 * POINTS} points, the others keep ${POINTS}. It takes a little from everyone. No other key moves.`,
         panel: html`
           ${rows(list, { full: .4, choose, verb: 'Double' })}
-          <p class="hint">Exact. Line: a fair share. Choose another node to double.</p>`,
+          <p class="hint">Exact shares; the line is a fair one. Press a node to double it.</p>`,
         disc: {
           drawing: scattered(frame, done, eased(t, .12, .26)),
           core: core(html`${named(chosen)} now has`, shareText(list.find(row => row.pressed).now), 'of all keys'),
@@ -270,7 +272,6 @@ export async function weight(ask) {
 
 export async function copies(ask) {
   const POINTS = 3, KEY = 'user:991', VERDICTS = { owner: 'owner', copy: 'copy', 'same-node': 'met before' };
-  const GOALS = ['one node', 'two different nodes', 'three different nodes', 'four different nodes', 'all five nodes'];
   let wanted = 3;
   const walk = () => ask('walk', { key: KEY, points: POINTS, copies: wanted });
   let [frame, way] = await Promise.all([frameOf(ask, { points: POINTS }), walk()]);
@@ -294,7 +295,7 @@ export async function copies(ask) {
       const met = steps.filter(step => step.shown), held = met.filter(step => !step.hollow).length;
       return {
         title: html`Want copies? <br>Keep walking.`,
-        text: `${KEY} walks on until it has met ${GOALS[way.owners.length - 1]}. It skips a node that it has met before.`,
+        text: `A node that stops loses its data. So ${KEY} walks on until it has met ${plural(way.owners.length, 'node')}, and each keeps it. A node counts only once.`,
         panel: html`
           ${slider('Copies', [1, 2, 3, 4, 5], wanted, choose)}
           <ol class="steps">${met.map(({ node, hollow, verdict, shown }) => html`
@@ -303,7 +304,8 @@ export async function copies(ask) {
         disc: {
           drawing: [band(frame.arcs, STILL, { pale }), keys(frame.keys, STILL, { pale: () => pale }),
             trail(way.turn, reached, during(t, .02, .1)), pins(steps)],
-          core: core('', held, held === 1 ? 'copy' : 'copies'),
+          core: core('', held, held === 1 ? 'node keeps it' : 'nodes keep it'),
+          caption: `Here each node has ${POINTS} points.`,
         },
         commands: [command('explain', ALL, POINTS, `-n ${way.owners.length} ${KEY}`)],
       };

@@ -39,8 +39,8 @@ function askForToken() {
 
 /** Asks until the server answers, and tells the reader meanwhile. Throws only when the signal says that nobody waits. */
 export async function ask(path, query, signal) {
-  const parts = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
   for (;;) {
+    const parts = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
     if (needsToken && !token) await askForToken();
     const sent = token, { status, body } = await get(`page/${path}?${parts.join('&')}`, signal);
     signal.throwIfAborted();
@@ -57,6 +57,7 @@ export async function ask(path, query, signal) {
 }
 
 async function get(address, signal) {
+  const slow = setTimeout(() => notice.textContent || tell('Waiting for the router…'), AGAIN);
   try {
     const answer = await fetch(address, {
       headers: token ? { Authorization: `Bearer ${token}` } : {},
@@ -65,6 +66,8 @@ async function get(address, signal) {
     return { status: answer.status, body: await answer.json() };
   } catch {
     return {};
+  } finally {
+    clearTimeout(slow);
   }
 }
 

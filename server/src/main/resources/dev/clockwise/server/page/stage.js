@@ -7,7 +7,7 @@ import { html, noChange, nothing, render } from './lit-html.js';
 import { Clock, clamp } from './motion.js';
 import { BOX, ahead } from './ring.js';
 
-const REST = 550;
+const REST = 900;
 const ICONS = {
   Pause: 'M3 2h4v14H3zM11 2h4v14h-4z',
   Play: 'M4 1.5v15l12-7.5z',
@@ -46,7 +46,7 @@ export function draw() {
         ${figure(disc)}
       </div>
       <p class="commands">
-        ${commands.length ? html`<span>The same figures:</span>${commands.map(command => html`<code>${command}</code>`)}` : nothing}
+        ${commands.length ? html`<span>Check the numbers:</span>${commands.map(command => html`<code>${command}</code>`)}` : nothing}
       </p>
       <p class="spoken" aria-live="polite">${clock.t === 1 && !scene.live ? [twin?.core, ' ', disc.core] : nothing}</p>
       ${tip ? html`<p class="tip" .style=${`--x:${pointer.x}px;--y:${pointer.y}px`}>${tip}</p>` : nothing}
@@ -67,7 +67,7 @@ const figure = ({ drawing, core, caption }) => html`
 function pointerOf({ currentTarget, clientX: x, clientY: y }) {
   const box = currentTarget.getBoundingClientRect();
   const right = x - box.x - box.width / 2, down = y - box.y - box.height / 2;
-  return { x, y, turn: ahead(0, Math.atan2(right, -down) / 2 / Math.PI), radius: Math.hypot(right, down) * BOX / box.width };
+  return { x, y, turn: ahead(0, Math.atan2(right, -down) / 2 / Math.PI), radius: Math.hypot(right, down) * BOX / Math.min(box.width, box.height) };
 }
 
 const pick = event => scene.pick?.(pointerOf(event));
@@ -93,8 +93,13 @@ function time() {
           <i><i .style=${`scale:${clamp(now + clock.t - i).toFixed(3)} 1`}></i></i><span>${link.name}</span>
         </a></li>`)}
       </ol>
-      <button class="act ${clock.t === 1 ? 'due' : ''}" @click=${action.run}>${action.name}</button>
+      <button class="act ${clock.t === 1 ? 'due' : ''}" @click=${act}>${action.name}</button>
     </nav>`;
+}
+
+function act(event) {
+  if (event.detail) event.currentTarget.blur(); // after a click by mouse, Space plays and stops again
+  around.action.run();
 }
 
 const stay = event => event.preventDefault();
@@ -118,7 +123,7 @@ addEventListener('keydown', event => {
   const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   if (direction && event.shiftKey) stop(clock.t + direction * .05);
   else if (direction) step(direction);
-  else if (event.key === ' ' && !event.target.closest('button, .rows')) toggle();
+  else if (event.key === ' ' && !scrollY && !event.target.closest('button, .rows')) toggle();
   else return;
   event.preventDefault();
 });

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AdminPageTest {
 
     private static final List<String> FACTS =
-            List.of("/page/keys", "/page/frame", "/page/count", "/page/walk?key=k", "/page/load");
+            List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/walk?key=k", "/page/load");
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -145,7 +145,7 @@ class AdminPageTest {
     @Test
     void everyFieldIsDescribed() throws Exception {
         String document = Files.readString(Path.of("..", "docs", "admin.md"));
-        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/load")) {
+        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/load")) {
             assertThat(document).contains(path);
             assertThat(fleet.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));
         }
