@@ -22,7 +22,9 @@
   <modules>
     <module>testkit</module>
     <module>core</module>
-    <module>agreement</module>
+    <module>dialects</module>
+    <module>topology</module>
+    <module>imports</module>
     <module>wire</module>
     <module>embedded</module>
     <module>router</module>
@@ -135,12 +137,22 @@
       </dependency>
       <dependency>
         <groupId>dev.clockwise</groupId>
-        <artifactId>clockwise-agreement</artifactId>
+        <artifactId>clockwise-dialects</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.clockwise</groupId>
-        <artifactId>clockwise-agreement</artifactId>
+        <artifactId>clockwise-imports</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-topology</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-topology</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

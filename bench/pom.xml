@@ -19,11 +19,15 @@
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-dialects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-core</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
-      <artifactId>clockwise-agreement</artifactId>
+      <artifactId>clockwise-topology</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>

@@ -20,7 +20,15 @@
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
-      <artifactId>clockwise-agreement</artifactId>
+      <artifactId>clockwise-topology</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-imports</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-dialects</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>

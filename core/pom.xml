@@ -10,7 +10,7 @@
 
   <artifactId>clockwise-core</artifactId>
   <name>Clockwise core</name>
-  <description>Topologies, placements, dialects, movement and balance: no I/O, no threads.</description>
+  <description>Topologies, placements, movement and balance: no I/O, no threads.</description>
 
   <dependencies>
     <dependency>

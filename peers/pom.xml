@@ -23,6 +23,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-dialects</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-core</artifactId>
       <scope>test</scope>
     </dependency>

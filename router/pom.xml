@@ -19,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
-      <artifactId>clockwise-agreement</artifactId>
+      <artifactId>clockwise-topology</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>

@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
-      <artifactId>clockwise-agreement</artifactId>
+      <artifactId>clockwise-topology</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>

@@ -38,7 +38,7 @@ public interface PlacementRule {
 
     /**
      * The rule as data that places the nodes of {@code topology}: this one, unless it is a name for another or chooses
-     * among several, as a {@linkplain dev.clockwise.dialect.Dialect dialect} does.
+     * among several, as a dialect does.
      */
     default PlacementRule form(Topology topology) {
         return this;

@@ -2,11 +2,11 @@ package dev.clockwise.cli;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.difference.KeyDifference;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

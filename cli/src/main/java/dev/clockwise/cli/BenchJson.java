@@ -1,9 +1,9 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.json.Json;
 import dev.clockwise.cli.bench.Figures;
 import dev.clockwise.cli.bench.Machine;
 import dev.clockwise.cli.bench.Measure;
+import dev.clockwise.topology.json.Json;
 import java.util.OptionalDouble;
 
 /** What was measured, as one JSON document. */

@@ -4,11 +4,11 @@ import dev.clockwise.Balance;
 import dev.clockwise.Movement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.json.Json;
 import dev.clockwise.cli.check.Finding;
 import dev.clockwise.cli.check.Heavy;
 import dev.clockwise.cli.check.KeyReport;
 import dev.clockwise.cli.check.LoadProposal;
+import dev.clockwise.topology.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

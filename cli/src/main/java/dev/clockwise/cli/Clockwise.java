@@ -1,6 +1,6 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.document.DocumentException;
+import dev.clockwise.topology.document.DocumentException;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,7 +3,6 @@ package dev.clockwise.cli;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
-import dev.clockwise.agreement.json.Json;
 import dev.clockwise.cli.compare.Advice;
 import dev.clockwise.cli.compare.Counted;
 import dev.clockwise.cli.compare.Leave;
@@ -13,6 +12,7 @@ import dev.clockwise.cli.compare.NodeMovement;
 import dev.clockwise.cli.compare.Row;
 import dev.clockwise.cli.compare.Scenario;
 import dev.clockwise.cli.compare.Speed;
+import dev.clockwise.topology.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /** A comparison as one JSON document. */

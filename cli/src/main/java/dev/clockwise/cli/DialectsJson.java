@@ -1,11 +1,11 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.document.TopologyDocument;
-import dev.clockwise.agreement.json.Json;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialects;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.Json;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

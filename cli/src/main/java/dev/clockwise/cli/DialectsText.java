@@ -1,10 +1,10 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialects;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.util.Optional;
 
 /** Dialects for people. */

@@ -1,11 +1,11 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.json.Json;
 import dev.clockwise.difference.Cause;
 import dev.clockwise.difference.Change;
 import dev.clockwise.difference.Diagnosis;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.difference.KeyDifference;
+import dev.clockwise.topology.json.Json;
 
 /** A difference as one JSON document. */
 final class DiffJson {

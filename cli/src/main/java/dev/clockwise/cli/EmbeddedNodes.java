@@ -2,12 +2,12 @@ package dev.clockwise.cli;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.embedded.EmbeddedNode;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

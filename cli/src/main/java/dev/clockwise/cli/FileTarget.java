@@ -1,6 +1,6 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.file.FileRights;
+import dev.clockwise.topology.file.FileRights;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,15 +1,15 @@
 package dev.clockwise.cli;
 
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFile;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
-import dev.clockwise.cli.imports.ImportFault;
-import dev.clockwise.cli.imports.Importer;
-import dev.clockwise.cli.imports.Importers;
-import dev.clockwise.cli.imports.Pool;
-import dev.clockwise.cli.imports.Remark;
-import dev.clockwise.cli.imports.Source;
+import dev.clockwise.imports.ImportFault;
+import dev.clockwise.imports.Importer;
+import dev.clockwise.imports.Importers;
+import dev.clockwise.imports.Pool;
+import dev.clockwise.imports.Remark;
+import dev.clockwise.imports.Source;
+import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

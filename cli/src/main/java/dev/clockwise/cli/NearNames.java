@@ -1,6 +1,6 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.document.Spelling;
+import dev.clockwise.topology.document.Spelling;
 import java.util.List;
 
 /** Which of the known names one that is unknown may have been meant to be. */

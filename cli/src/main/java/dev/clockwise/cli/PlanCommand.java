@@ -2,9 +2,9 @@ package dev.clockwise.cli;
 
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.movement.ExactMovement;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package dev.clockwise.cli;
 
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.NoActiveNode;
-import dev.clockwise.agreement.Subscription;
-import dev.clockwise.agreement.TopologyFeed;
-import dev.clockwise.agreement.TopologySource;
+import dev.clockwise.topology.NoActiveNode;
+import dev.clockwise.topology.Subscription;
+import dev.clockwise.topology.TopologyFeed;
+import dev.clockwise.topology.TopologySource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -1,6 +1,6 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.agreement.json.Json;
+import dev.clockwise.topology.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

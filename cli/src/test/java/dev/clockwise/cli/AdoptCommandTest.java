@@ -3,7 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.TopologyDocument;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

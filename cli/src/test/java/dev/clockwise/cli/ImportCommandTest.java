@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.agreement.document.TopologyDocument;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -131,7 +131,7 @@ class ImportCommandTest {
     }
 
     private static String configuration(String name) {
-        return Path.of("src/test/resources/imports", name).toString();
+        return Path.of("../imports/src/test/resources/imports", name).toString();
     }
 
     @Test

@@ -9,8 +9,6 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.TopologySource;
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.embedded.EmbeddedNode;
@@ -21,6 +19,8 @@ import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.router.Router;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -232,8 +232,8 @@ class ReadmeTest {
     private Object[] run(String statements, String values) throws Exception {
         String imports = statements.lines().filter(ReadmeTest::isImport).collect(Collectors.joining("\n"));
         String code = statements.lines().filter(line -> !isImport(line)).collect(Collectors.joining("\n"));
-        String source = imports + "\nimport dev.clockwise.*;\nimport dev.clockwise.agreement.*;\n"
-                + "import dev.clockwise.agreement.document.*;\nimport dev.clockwise.agreement.file.*;\n"
+        String source = imports + "\nimport dev.clockwise.*;\nimport dev.clockwise.topology.*;\n"
+                + "import dev.clockwise.topology.document.*;\nimport dev.clockwise.topology.file.*;\n"
                 + "import java.util.Optional;\nimport java.util.concurrent.CompletableFuture;\n"
                 + "import dev.clockwise.dialect.*;\nimport dev.clockwise.difference.*;\nimport dev.clockwise.load.*;\n"
                 + "import dev.clockwise.placement.*;\nimport dev.clockwise.planner.*;\nimport java.nio.file.Path;\n"

@@ -2,8 +2,6 @@ package dev.clockwise.cli;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.embedded.EmbeddedNode;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.server.Server;
@@ -12,6 +10,8 @@ import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisConnection;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.clockwise.router;
 
-import dev.clockwise.agreement.TopologySource;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -11,6 +10,7 @@ import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.Commands;
 import dev.clockwise.router.redis.StandIns;
 import dev.clockwise.router.redis.Vocabulary;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;

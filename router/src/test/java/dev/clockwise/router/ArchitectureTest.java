@@ -22,7 +22,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise",
                         "dev.clockwise.hash",
                         "dev.clockwise.placement",
-                        "dev.clockwise.agreement",
+                        "dev.clockwise.topology",
                         "dev.clockwise.wire..",
                         "io.netty..",
                         "java.io",

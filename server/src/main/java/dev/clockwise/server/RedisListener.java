@@ -1,6 +1,5 @@
 package dev.clockwise.server;
 
-import dev.clockwise.agreement.TopologySource;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisSession;
@@ -8,6 +7,7 @@ import dev.clockwise.router.redis.StandIns;
 import dev.clockwise.server.front.Front;
 import dev.clockwise.server.front.Refusals;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.topology.TopologySource;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

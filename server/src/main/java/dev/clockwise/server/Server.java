@@ -1,7 +1,5 @@
 package dev.clockwise.server;
 
-import dev.clockwise.agreement.TopologySource;
-import dev.clockwise.agreement.file.FileTopologySource;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.document.Cluster;
@@ -9,6 +7,8 @@ import dev.clockwise.server.document.Pem;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.server.front.FrontOptions;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.file.FileTopologySource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -22,7 +22,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.server.admin"),
                 List.of(
                         "dev.clockwise",
-                        "dev.clockwise.agreement..",
+                        "dev.clockwise.topology..",
                         "dev.clockwise.hash",
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",

@@ -8,15 +8,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
-import dev.clockwise.agreement.file.FileTopologySource;
 import dev.clockwise.embedded.EmbeddedNode;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.CommandException;
 import dev.clockwise.router.Connection;
 import dev.clockwise.router.Router;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.file.FileTopologySource;
 import dev.clockwise.wire.resp.Value;
 import java.nio.file.Files;
 import java.nio.file.Path;

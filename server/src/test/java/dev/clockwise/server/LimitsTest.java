@@ -2,8 +2,6 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.agreement.TopologySource;
-import dev.clockwise.agreement.file.FileTopologySource;
 import dev.clockwise.embedded.Talk;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
@@ -11,6 +9,8 @@ import dev.clockwise.testkit.IdleClients;
 import dev.clockwise.testkit.ProcessMemory;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SlowReaders;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.file.FileTopologySource;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,8 +3,8 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.clockwise.agreement.document.DocumentException;
 import dev.clockwise.embedded.Talk;
+import dev.clockwise.topology.document.DocumentException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,13 +1,13 @@
 package dev.clockwise.server;
 
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.embedded.EmbeddedNode;
 import dev.clockwise.embedded.Talk;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.server.front.Refusal;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

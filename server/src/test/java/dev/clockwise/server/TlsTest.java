@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.agreement.TopologySource;
-import dev.clockwise.agreement.file.FileTopologySource;
 import dev.clockwise.embedded.Talk;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
@@ -15,6 +13,8 @@ import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.FrontOptions;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.file.FileTopologySource;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package dev.clockwise.cli.bench;
 
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.bench;
 
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.TopologyDocument;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.FileDescriptor;

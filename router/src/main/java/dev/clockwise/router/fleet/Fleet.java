@@ -2,9 +2,9 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.Subscription;
-import dev.clockwise.agreement.TopologySource;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.Subscription;
+import dev.clockwise.topology.TopologySource;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
 import io.netty.resolver.AddressResolverGroup;

@@ -1,11 +1,11 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Node;
-import dev.clockwise.agreement.json.Json;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.NodeStatus;
 import dev.clockwise.router.node.NodeStanding;
+import dev.clockwise.topology.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

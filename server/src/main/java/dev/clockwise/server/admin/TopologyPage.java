@@ -1,10 +1,10 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
-import dev.clockwise.agreement.json.PublicAddress;
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.PublicAddress;
 import java.util.List;
 
 /** The topology that holds: its document without the secrets in addresses, and how its nodes stand. */

@@ -1,7 +1,5 @@
 package dev.clockwise.server.document;
 
-import dev.clockwise.agreement.document.Value;
-import dev.clockwise.agreement.document.Value.Mapping;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.redis.Together;
@@ -9,6 +7,8 @@ import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

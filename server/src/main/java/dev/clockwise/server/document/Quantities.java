@@ -1,7 +1,7 @@
 package dev.clockwise.server.document;
 
-import dev.clockwise.agreement.document.Value;
-import dev.clockwise.agreement.document.Value.Scalar;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Scalar;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

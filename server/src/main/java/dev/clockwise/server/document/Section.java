@@ -1,9 +1,9 @@
 package dev.clockwise.server.document;
 
-import dev.clockwise.agreement.document.DocumentException;
-import dev.clockwise.agreement.document.Value;
-import dev.clockwise.agreement.document.Value.Mapping;
-import dev.clockwise.agreement.document.Value.Scalar;
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.document.Value.Scalar;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.clockwise.server.document;
 
-import dev.clockwise.agreement.document.MappingDocument;
-import dev.clockwise.agreement.document.Value.Mapping;
+import dev.clockwise.topology.document.MappingDocument;
+import dev.clockwise.topology.document.Value.Mapping;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ public record ServerDocument(@Nullable Admin admin, int threads, Duration drain,
     /**
      * The document in a file. Files that it names are relative to its directory; they are not read.
      *
-     * @throws dev.clockwise.agreement.document.DocumentException if the file cannot be read, or holds no such document
+     * @throws dev.clockwise.topology.document.DocumentException if the file cannot be read, or holds no such document
      */
     public static ServerDocument read(Path file) {
         return of(MappingDocument.read(file, KIND), file);
@@ -33,7 +33,7 @@ public record ServerDocument(@Nullable Admin admin, int threads, Duration drain,
      * A document.
      *
      * @param file what messages call it, and to whose directory files are relative
-     * @throws dev.clockwise.agreement.document.DocumentException if it is none
+     * @throws dev.clockwise.topology.document.DocumentException if it is none
      */
     public static ServerDocument parse(String document, Path file) {
         return of(MappingDocument.parse(document, file.toString(), KIND), file);

@@ -1,7 +1,7 @@
 package dev.clockwise.server.document;
 
-import dev.clockwise.agreement.document.Value;
-import dev.clockwise.agreement.document.Value.Mapping;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

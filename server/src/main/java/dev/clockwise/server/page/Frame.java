@@ -8,7 +8,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
-import dev.clockwise.agreement.json.Json;
+import dev.clockwise.topology.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.agreement.document.DocumentFormat;
-import dev.clockwise.agreement.document.TopologyDocument;
 import dev.clockwise.embedded.EmbeddedNode;
 import dev.clockwise.embedded.Talk;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -3,7 +3,7 @@ package dev.clockwise.server.document;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.clockwise.agreement.document.DocumentException;
+import dev.clockwise.topology.document.DocumentException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
