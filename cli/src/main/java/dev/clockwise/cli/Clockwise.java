@@ -78,7 +78,6 @@ public final class Clockwise implements Runnable {
         root.addSubcommand(new BalanceCommand(terminal));
         root.addSubcommand(new PlanCommand(terminal));
         root.addSubcommand(new CompareCommand(terminal));
-        root.addSubcommand(new BenchCommand(terminal));
         root.addSubcommand(new CheckCommand(terminal));
         root.addSubcommand(new DiffCommand(terminal));
         root.addSubcommand(new ImportCommand(terminal));

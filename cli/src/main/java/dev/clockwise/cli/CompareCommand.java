@@ -1,7 +1,6 @@
 package dev.clockwise.cli;
 
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.Advice;
 import dev.clockwise.cli.compare.Candidate;
@@ -11,12 +10,9 @@ import dev.clockwise.cli.compare.Counted;
 import dev.clockwise.cli.compare.Line;
 import dev.clockwise.cli.compare.Row;
 import dev.clockwise.cli.compare.Scenario;
-import dev.clockwise.cli.compare.Speed;
-import dev.clockwise.cli.compare.Stopwatch;
 import dev.clockwise.cli.compare.Thresholds;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,7 +32,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  clockwise compare -t examples/four-caches.yaml",
             "  clockwise compare --nodes cache-1,cache-2,cache-3=2 --add cache-4=2 --within 1.02",
-            "  clockwise compare -t examples/three-zones.yaml --keys keys.txt --no-time --json"
+            "  clockwise compare -t examples/three-zones.yaml --keys keys.txt --json"
         })
 final class CompareCommand implements Callable<Integer> {
 
@@ -65,9 +61,6 @@ final class CompareCommand implements Callable<Integer> {
             paramLabel = "RATIO",
             description = "The greatest max/mean that will do, which advice keeps to (default 1.1).")
     private @Nullable String within;
-
-    @Option(names = "--no-time", description = "Time nothing, so that equal input gives equal output.")
-    private boolean noTime;
 
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
@@ -141,25 +134,18 @@ final class CompareCommand implements Callable<Integer> {
     }
 
     private List<Line> lines(Comparison comparison, Sample sample) {
-        Stopwatch stopwatch = new Stopwatch(terminal.clock(), sample.kept);
         List<Line> lines = new ArrayList<>();
         for (int i = 0; i < comparison.rows().size(); i++) {
             Row row = comparison.rows().get(i);
             Counted counted = keys == null ? null : sample.counters.get(i).counted();
-            lines.add(new Line(row, counted, noTime ? null : time(stopwatch, row)));
+            lines.add(new Line(row, counted));
         }
         return lines;
     }
 
-    private Speed time(Stopwatch stopwatch, Row row) {
-        Placement placement = row.placement();
-        return Phase.of(terminal, "timing " + row.candidate().name(), () -> stopwatch.of(placement));
-    }
-
-    /** Counts the user's keys in every placement, and keeps the first of them for timing. */
+    /** Counts the user's keys in every placement. */
     private static final class Sample implements KeyLines.Sink {
         private final List<Counted.Counter> counters;
-        private final List<byte[]> kept = new ArrayList<>();
         private long count;
 
         Sample(Comparison comparison) {
@@ -169,9 +155,6 @@ final class CompareCommand implements Callable<Integer> {
         @Override
         public void key(byte[] bytes, int offset, int length) {
             count++;
-            if (kept.size() < Stopwatch.LOOKUPS) {
-                kept.add(Arrays.copyOfRange(bytes, offset, offset + length));
-            }
             counters.forEach(counter -> counter.add(bytes, offset, length));
         }
     }

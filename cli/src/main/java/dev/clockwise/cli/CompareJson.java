@@ -11,7 +11,6 @@ import dev.clockwise.cli.compare.Line;
 import dev.clockwise.cli.compare.NodeMovement;
 import dev.clockwise.cli.compare.Row;
 import dev.clockwise.cli.compare.Scenario;
-import dev.clockwise.cli.compare.Speed;
 import dev.clockwise.topology.json.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -71,20 +70,11 @@ final class CompareJson {
         join(row.join());
         leaves("leave", row.leaves(), true);
         leaves("loss", row.losses(), false);
-        Speed speed = line.speed();
         json.number("bytes", row.placement().footprint().bytes());
-        time("buildNanoseconds", speed == null ? null : speed.buildNanos());
-        time("lookupNanoseconds", speed == null ? null : speed.lookupNanos());
+        json.nothing("buildNanoseconds");
+        json.nothing("lookupNanoseconds");
         json.text("limit", row.candidate().limit());
         json.array("missing", row.missing(), json::text);
-    }
-
-    private void time(String name, @Nullable Double nanoseconds) {
-        if (nanoseconds == null) {
-            json.nothing(name);
-        } else {
-            json.number(name, nanoseconds.doubleValue());
-        }
     }
 
     private void balance(Balance balance) {

@@ -25,8 +25,4 @@ record CompareReport(
         @Nullable Long keys,
         double within,
         Advice advice) {
-
-    boolean isTimed() {
-        return lines.stream().anyMatch(line -> line.speed() != null);
-    }
 }

@@ -10,7 +10,6 @@ import dev.clockwise.cli.compare.Line;
 import dev.clockwise.cli.compare.NodeMovement;
 import dev.clockwise.cli.compare.Row;
 import dev.clockwise.cli.compare.Scenario;
-import dev.clockwise.cli.compare.Speed;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -137,14 +136,6 @@ final class CompareText {
                 .column(
                         ">MEMORY",
                         line -> Units.bytes(line.row().placement().footprint().bytes()));
-        if (report.isTimed()) {
-            panels.column(">BUILD", timed(speed -> Units.time(speed.buildNanos())))
-                    .column(">LOOKUP", timed(speed -> Units.time(speed.lookupNanos())));
-        }
-    }
-
-    private static Function<Line, String> timed(Function<Speed, String> figure) {
-        return line -> line.speed() == null ? NONE : figure.apply(line.speed());
     }
 
     private void join(Panels<Line> panels) {
@@ -203,9 +194,6 @@ final class CompareText {
         mark("*", "the topology's own", row -> row.own());
         mark("~", "expected by theory, not exact", row -> row.balance().method() != Method.EXACT);
         mark("°", "of some nodes tried, not of each", row -> isPart(row.losses()) || isPart(row.leaves()));
-        if (report.isTimed()) {
-            line("times are of this machine and this process, on one thread");
-        }
     }
 
     private void mark(String mark, String meaning, Predicate<Row> has) {

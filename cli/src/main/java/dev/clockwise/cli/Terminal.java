@@ -1,7 +1,5 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.cli.bench.Laboratory;
-import dev.clockwise.cli.bench.Machine;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param columns the width of the screen
  * @param clock nanoseconds that pass, from any start, as {@code System.nanoTime}
  * @param delay what runs a task after a time
- * @param laboratory where speed is measured
  */
 record Terminal(
         InputStream in,
@@ -33,34 +30,9 @@ record Terminal(
         boolean errorScreen,
         int columns,
         LongSupplier clock,
-        Delay delay,
-        Laboratory laboratory) {
+        Delay delay) {
 
     private static final int DEFAULT_COLUMNS = 100;
-
-    /** That of a process that starts no other: speed is measured in it, by its clock. */
-    Terminal(
-            InputStream in,
-            Output out,
-            PrintStream error,
-            boolean typed,
-            boolean screen,
-            boolean errorScreen,
-            int columns,
-            LongSupplier clock,
-            Delay delay) {
-        this(
-                in,
-                out,
-                error,
-                typed,
-                screen,
-                errorScreen,
-                columns,
-                clock,
-                delay,
-                Laboratory.here(clock, Machine.allocated()));
-    }
 
     /** The process's own. */
     static Terminal standard() {
@@ -76,8 +48,7 @@ record Terminal(
                 terminals.contains("2") && !dumb,
                 columns(StandardStreams.columns(environment, terminals.contains("1"))),
                 System::nanoTime,
-                Delay::bySystem,
-                Laboratory.ofItsOwn());
+                Delay::bySystem);
     }
 
     private static int columns(@Nullable String text) {

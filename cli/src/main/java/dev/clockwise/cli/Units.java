@@ -5,15 +5,9 @@ import java.util.Locale;
 /** Quantities with units, to three digits. */
 final class Units {
 
-    private static final String[] TIMES = {"ns", "µs", "ms", "s"};
     private static final String[] BYTES = {"B", "KiB", "MiB", "GiB"};
 
     private Units() {}
-
-    /** {@code 3.4 ns}, {@code 120 µs}, {@code 1.5 s}. */
-    static String time(double nanoseconds) {
-        return scaled(nanoseconds, 1000, TIMES);
-    }
 
     /** {@code 96 B}, {@code 128 KiB}. */
     static String bytes(long bytes) {

@@ -11,7 +11,6 @@ class ArchitectureTest extends ModuleArchitecture {
                 Clockwise.class,
                 List.of(
                         "dev.clockwise.cli.log",
-                        "dev.clockwise.cli.bench",
                         "dev.clockwise.cli.compare",
                         "dev.clockwise.cli.check",
                         "dev.clockwise.cli"),

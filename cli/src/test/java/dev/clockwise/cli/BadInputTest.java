@@ -119,7 +119,7 @@ class BadInputTest {
 
     /** No figure is to be had of no keys. */
     @ParameterizedTest
-    @ValueSource(strings = {"balance --nodes a", "plan --nodes a --add b", "compare --nodes a,b --no-time"})
+    @ValueSource(strings = {"balance --nodes a", "plan --nodes a --add b", "compare --nodes a,b"})
     void aFileWithoutKeysIsRefused(String arguments) throws IOException {
         Path keys = Files.writeString(folder.resolve("empty.txt"), "");
         CommandRun run = CommandRun.of((arguments + " --keys " + keys).split(" ", -1));
@@ -161,7 +161,7 @@ class BadInputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"balance --nodes a", "plan --nodes a --add b", "compare --nodes a --no-time"})
+    @ValueSource(strings = {"balance --nodes a", "plan --nodes a --add b", "compare --nodes a"})
     void aKeyBeyondTheLimitInAFileIsRefusedWithItsLine(String arguments) throws IOException {
         byte[] before = "key\n".repeat(200_000).getBytes(StandardCharsets.UTF_8);
         byte[] bytes = Arrays.copyOf(before, before.length + KeyLines.MAX_KEY_BYTES + 10);

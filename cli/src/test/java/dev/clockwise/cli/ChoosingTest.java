@@ -43,11 +43,11 @@ class ChoosingTest {
     }
 
     private static Map<String, JsonNode> placements(String text, int count) {
-        String command = "compare --nodes $(seq -s, -f node-%g " + count + ") --no-time";
+        String command = "compare --nodes $(seq -s, -f node-%g " + count + ")";
         assertThat(text).contains("$ ./clockwise " + command + "\n");
         String nodes =
                 IntStream.rangeClosed(1, count).mapToObj(i -> "node-" + i).collect(Collectors.joining(","));
-        JsonNode json = CommandRun.of("compare", "--nodes", nodes, "--no-time", "--json")
+        JsonNode json = CommandRun.of("compare", "--nodes", nodes, "--json")
                 .json();
         Map<String, JsonNode> placements = new HashMap<>();
         json.get("placements")

@@ -46,7 +46,7 @@ class CompareCommandTest {
     private Path folder = Path.of("");
 
     private static JsonNode json(String... more) {
-        List<String> arguments = new ArrayList<>(List.of("compare", "--no-time", "--json"));
+        List<String> arguments = new ArrayList<>(List.of("compare", "--json"));
         arguments.addAll(List.of(more));
         CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
         assertThat(run.code()).as(run.err()).isZero();
@@ -287,24 +287,16 @@ class CompareCommandTest {
                         .asDouble())
                 .isEqualTo(counter.balance().maxOverMean().toDouble());
         CommandRun text = CommandRun.of(
-                "compare", "-t", ExampleFiles.path("home-grown-ring.yaml"), "--no-time", "--add", "n4", "--keys", keys);
+                "compare", "-t", ExampleFiles.path("home-grown-ring.yaml"), "--add", "n4", "--keys", keys);
         assertThat(text.text()).contains("KEYS MAX", "21,486");
     }
 
     @Test
-    void withoutTimesEqualInputGivesEqualOutput() {
-        String[] arguments = {"compare", "-t", ExampleFiles.path("weighted.yaml"), "--no-time"};
+    void equalInputGivesEqualOutput() {
+        String[] arguments = {"compare", "-t", ExampleFiles.path("weighted.yaml")};
         String text = CommandRun.of(arguments).text();
         assertThat(CommandRun.of(arguments).text()).isEqualTo(text);
-        assertThat(text).doesNotContain("LOOKUP", "times are").contains("MEMORY", "* ring of 160 points");
-    }
-
-    @Test
-    void timesAreTakenUnlessNotAskedFor() {
-        JsonNode json = CommandRun.of("compare", "--nodes", "a,b,c", "--json").json();
-        assertThat(json.get("placements"))
-                .allMatch(each -> each.get("lookupNanoseconds").isNumber()
-                        && each.get("buildNanoseconds").isNumber());
+        assertThat(text).contains("MEMORY", "* ring of 160 points");
     }
 
     @Test
@@ -329,7 +321,7 @@ class CompareCommandTest {
         JsonNode ring = json.get("unserved").get(0);
         assertThat(ring.get("placement").asString()).isEqualTo("ring of 160 points");
         assertThat(ring.get("reason").asString()).startsWith("a ring has at most 1048576 points");
-        assertThat(CommandRun.of("compare", "-t", heavy.toString(), "--no-time").text())
+        assertThat(CommandRun.of("compare", "-t", heavy.toString()).text())
                 .contains("CANNOT SERVE THIS TOPOLOGY\n  ring of 160 points  a ring has at most 1048576 points");
     }
 
@@ -339,7 +331,7 @@ class CompareCommandTest {
         assertThat(own.get("join").isNull()).isTrue();
         assertThat(own.get("missing").get(0).asString()).startsWith("join: ").contains("new-node");
         assertThat(own.get("leave").get("tried").asInt()).isEqualTo(3);
-        CommandRun run = CommandRun.of("compare", "-t", ExampleFiles.path("clock-face.yaml"), "--no-time");
+        CommandRun run = CommandRun.of("compare", "-t", ExampleFiles.path("clock-face.yaml"));
         assertThat(run.text()).contains("\n                      join: node \"new-node\" has no points");
     }
 
@@ -349,7 +341,7 @@ class CompareCommandTest {
         assertThat(json.get("placements"))
                 .allMatch(each -> each.get("leave").isNull() && each.get("loss").isNull());
         assertThat(json.get("advice").get("reason").asString()).isEqualTo("one node owns every key");
-        assertThat(CommandRun.of("compare", "--nodes", "a,b=0", "--no-time").text())
+        assertThat(CommandRun.of("compare", "--nodes", "a,b=0").text())
                 .contains(" –")
                 .doesNotContain("leave  of", "LEAVE", "HEIRS", "AFTER A LOSS");
     }
@@ -368,7 +360,7 @@ class CompareCommandTest {
                         .get("tried")
                         .asInt())
                 .isEqualTo(40);
-        CommandRun run = CommandRun.of("compare", "--nodes", nodes.toString(), "--no-time");
+        CommandRun run = CommandRun.of("compare", "--nodes", nodes.toString());
         assertThat(run.text())
                 .contains("leave  of each node in turn, of some where marked °: the mean, and the largest\n")
                 .contains("° of some nodes tried, not of each");
@@ -378,7 +370,7 @@ class CompareCommandTest {
         assertThat(panel)
                 .anyMatch(line -> line.matches("  maglev 65,537 +[0-9.]+ %° +[0-9.]+ %° +[0-9.]+ %° .*"))
                 .anyMatch(line -> line.matches("\\* ring of 160 points +[0-9.]+ % +[0-9.]+ % +[0-9.]+ % .*"));
-        assertThat(CommandRun.of("compare", "--nodes", "a,b", "--no-time").text())
+        assertThat(CommandRun.of("compare", "--nodes", "a,b").text())
                 .contains("leave  of each node in turn: the mean, and the largest\n");
     }
 
@@ -392,7 +384,7 @@ class CompareCommandTest {
         assertThat(strict.get("placement").asString()).isEqualTo("rendezvous");
         assertThat(strict.get("within").asDouble()).isEqualTo(1.02);
         assertThat(strict.get("moves").get("share").asDouble()).isCloseTo(0.9, within(1e-9));
-        assertThat(CommandRun.of("compare", "--nodes", nodes, "--within", "1.02", "--no-time").lines().stream()
+        assertThat(CommandRun.of("compare", "--nodes", nodes, "--within", "1.02").lines().stream()
                         .filter(line -> line.startsWith("Advice: ")))
                 .hasSize(1)
                 .allMatch(line -> line.contains("change to rendezvous: ") && line.endsWith("."));
@@ -402,10 +394,9 @@ class CompareCommandTest {
     void linesFitTheScreen() {
         String file = ExampleFiles.path("five-caches.yaml");
         CommandRun run = CommandRun.of("compare", "-t", file);
-        assertThat(run.text()).contains("BUILD", "LOOKUP", "times are of this machine");
         assertThat(run.lines().stream().filter(line -> !line.startsWith("Advice")))
                 .allMatch(line -> line.length() <= 100);
-        assertThat(CommandRun.atTerminal("compare", "-t", file, "--no-time").text())
+        assertThat(CommandRun.atTerminal("compare", "-t", file).text())
                 .contains("\u001b[1mAdvice\u001b[0m: ");
     }
 }

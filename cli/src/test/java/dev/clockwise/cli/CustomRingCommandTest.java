@@ -83,7 +83,7 @@ class CustomRingCommandTest {
         CommandRun check = CommandRun.of("check", "-t", ring, "--balance", "1.01");
         assertThat(check.code()).as(check.err()).isEqualTo(1);
         assertThat(check.text()).contains("points");
-        CommandRun compare = CommandRun.of("compare", "-t", ring, "--no-time");
+        CommandRun compare = CommandRun.of("compare", "-t", ring);
         assertThat(compare.code()).as(compare.err()).isLessThan(2);
         assertThat(compare.text()).contains("* custom-ring of 160 points");
     }

@@ -25,7 +25,6 @@ class HelpTest {
                 "plan",
                 "check",
                 "compare",
-                "bench",
                 "import",
                 "adopt",
                 "dialects",
@@ -51,7 +50,6 @@ class HelpTest {
                         "plan",
                         "check",
                         "compare",
-                        "bench",
                         "import",
                         "adopt",
                         "dialects",
@@ -70,14 +68,13 @@ class HelpTest {
                         "--nodes",
                         "balance",
                         "compare",
-                        "--no-time",
                         "--json",
                         "dialects",
                         "--markdown");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"owner", "explain", "balance", "plan", "check", "compare", "bench"})
+    @ValueSource(strings = {"owner", "explain", "balance", "plan", "check", "compare"})
     void linesAreWrappedAtOneIndent(String verb) {
         List<String> lines = CommandRun.of(verb, "--help").lines();
         assertThat(lines).allMatch(line -> line.length() <= 100);
@@ -129,7 +126,6 @@ class HelpTest {
                                 "balance",
                                 "plan",
                                 "compare",
-                                "bench",
                                 "check",
                                 "diff",
                                 "import",
@@ -163,8 +159,7 @@ class HelpTest {
     private Path folder = Path.of("");
 
     /**
-     * Every example that the help of a verb shows is run, but for those that read standard input or write files. Bench,
-     * whose default is a thousand nodes, is given few: this is about its options.
+     * Every example that the help of a verb shows is run, but for those that read standard input or write files.
      */
     @ParameterizedTest
     @ValueSource(
@@ -176,7 +171,6 @@ class HelpTest {
                 "plan",
                 "check",
                 "compare",
-                "bench",
                 "import",
                 "adopt",
                 "dialects"
@@ -189,7 +183,7 @@ class HelpTest {
                 .toList();
         assertThat(examples).isNotEmpty();
         for (String example : examples) {
-            String[] arguments = (example.equals("clockwise bench") ? example + " --size 20" : example)
+            String[] arguments = example
                     .substring("clockwise ".length())
                     .replace("examples/", ExampleFiles.root() + "/examples/")
                     .split(" +", -1);

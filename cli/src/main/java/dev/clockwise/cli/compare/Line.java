@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param row the placement and its figures
  * @param counted the user's keys in it; null where none were given
- * @param speed how fast it is; null where it was not timed
  */
 public record Line(
-        Row row, @Nullable Counted counted, @Nullable Speed speed) {}
+        Row row, @Nullable Counted counted) {}
