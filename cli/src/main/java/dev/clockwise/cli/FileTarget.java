@@ -7,14 +7,16 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * A file that appears whole or not at all: written beside its place and moved there at the end, where it may be read by
- * whoever could read the file that it replaces. Not safe for several threads.
+ * A file that appears whole or not at all. It is written as a draft beside its place, and moved there at the end. A file
+ * that is replaced keeps its rights. Not safe for several threads.
  */
 final class FileTarget implements AutoCloseable {
 
@@ -26,9 +28,9 @@ final class FileTarget implements AutoCloseable {
     /**
      * Begins a file.
      *
-     * @param sources the files that it is made from: where it replaces none, nobody may read it who may not read these
+     * @param secret whether it may hold passwords or keys; then only its owner may read a new file
      */
-    FileTarget(Path target, List<Path> sources) {
+    FileTarget(Path target, boolean secret) {
         this.target = target;
         try {
             Path place = Files.isRegularFile(target) ? target.toRealPath() : target.toAbsolutePath();
@@ -43,13 +45,20 @@ final class FileTarget implements AutoCloseable {
                             + ProcessHandle.current().pid())
                     : place;
             this.out = new BufferedOutputStream(
-                    !whole
-                            ? Files.newOutputStream(place)
-                            : Files.exists(place) ? FileAccess.createOwn(draft) : FileAccess.createLike(sources, draft),
-                    1 << 16);
+                    whole ? create(draft, secret || Files.exists(place)) : Files.newOutputStream(place), 1 << 16);
         } catch (IOException e) {
             throw failed(e);
         }
+    }
+
+    private static OutputStream create(Path draft, boolean hidden) throws IOException {
+        Files.deleteIfExists(draft); // left by a process that was killed
+        if (hidden && draft.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } else {
+            Files.createFile(draft);
+        }
+        return Files.newOutputStream(draft, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Writes text in UTF-8. */

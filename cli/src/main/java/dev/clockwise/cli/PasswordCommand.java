@@ -39,7 +39,7 @@ final class PasswordCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Console console = terminal.typed() ? StandardStreams.console() : null;
+        Console console = terminal.typed() ? Terminal.console() : null;
         if (terminal.typed() && console == null) {
             throw new Fault("what is typed cannot be hidden unless standard output is the terminal too (was not): print"
                     + " the hash there, or pipe the password in; nothing was read");

@@ -125,7 +125,7 @@ final class PlanCommand implements Callable<Integer> {
         asked.put("--cold", cold);
         asked.put("--html", html);
         asked.put("--save", save);
-        return new PlanFiles(inputs, asked, Map.of("--cold", listed, "--save", topologies));
+        return new PlanFiles(inputs, asked, List.of("--cold", "--save"));
     }
 
     private void write(PlanFiles files, Plan plan, PlanText text) {

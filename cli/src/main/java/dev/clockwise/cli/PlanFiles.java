@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The files that a plan writes: all of them, or none where anything is wrong. Not safe for several threads. */
+/** The files that a command writes: all of them, or none where anything is wrong. Not safe for several threads. */
 final class PlanFiles implements AutoCloseable {
 
     private final Map<String, FileTarget> targets = new LinkedHashMap<>();
@@ -19,9 +19,9 @@ final class PlanFiles implements AutoCloseable {
      *
      * @param inputs the files that are read, which are not to be written over
      * @param asked the file of each option; null where it was not given
-     * @param hidden for an option, the inputs whose secrets its file shows, so that it is as hidden as they are
+     * @param secret the options whose files may hold passwords or keys
      */
-    PlanFiles(List<Path> inputs, Map<String, @Nullable Path> asked, Map<String, List<Path>> hidden) {
+    PlanFiles(List<Path> inputs, Map<String, @Nullable Path> asked, List<String> secret) {
         List<Path> taken = new ArrayList<>(inputs);
         asked.forEach((option, file) -> {
             if (file != null) {
@@ -35,7 +35,7 @@ final class PlanFiles implements AutoCloseable {
         try {
             asked.forEach((option, file) -> {
                 if (file != null) {
-                    targets.put(option, new FileTarget(file, hidden.getOrDefault(option, List.of())));
+                    targets.put(option, new FileTarget(file, secret.contains(option)));
                 }
             });
         } catch (Fault e) {

@@ -1,9 +1,13 @@
 package dev.clockwise.cli;
 
+import java.io.Console;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +38,10 @@ record Terminal(
 
     private static final int DEFAULT_COLUMNS = 100;
 
-    /** The process's own. */
+    /** The terminal of this process. The launcher tells its width, and which of the streams 0 to 2 are terminals. */
     static Terminal standard() {
         Map<String, String> environment = System.getenv();
-        String terminals = StandardStreams.terminals();
+        String terminals = Objects.requireNonNullElseGet(environment.get("CLOCKWISE_TTY"), Terminal::guessTerminals);
         boolean dumb = "dumb".equals(environment.get("TERM"));
         return new Terminal(
                 System.in,
@@ -46,9 +50,27 @@ record Terminal(
                 terminals.contains("0"),
                 terminals.contains("1") && !dumb,
                 terminals.contains("2") && !dumb,
-                columns(StandardStreams.columns(environment, terminals.contains("1"))),
+                columns(environment.get("COLUMNS")),
                 System::nanoTime,
                 Delay::bySystem);
+    }
+
+    /** Without the launcher. Typed input must be noticed even then, or a password would show on the screen. */
+    private static String guessTerminals() {
+        if (console() != null) {
+            return "01";
+        }
+        try {
+            return Path.of("/dev/stdin").toRealPath().toString().matches("/dev/(pts|tty|console|hvc).*") ? "0" : "";
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** The console if both standard input and standard output are a terminal; else null. */
+    static @Nullable Console console() {
+        System.setProperty("jdk.console", "java.base"); // the default of Java 22 to 24 takes any stream for a console
+        return System.console();
     }
 
     private static int columns(@Nullable String text) {

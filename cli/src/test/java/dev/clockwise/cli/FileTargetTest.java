@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -24,7 +23,7 @@ class FileTargetTest {
     @Test
     void aFileAppearsWholeOrNotAtAll() throws IOException {
         Path target = folder.resolve("page.html");
-        try (FileTarget file = new FileTarget(target, List.of())) {
+        try (FileTarget file = new FileTarget(target, false)) {
             file.write(new byte[] {'a'}, 0, 1);
         }
         try (Stream<Path> left = Files.list(folder)) {
@@ -51,26 +50,13 @@ class FileTargetTest {
     /** A file that has passwords has a mode that hides them. */
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void aNewFileHidesWhatItsSourcesHide() throws IOException {
-        Path open = Files.writeString(folder.resolve("open.yaml"), "a");
-        Path hidden = Files.writeString(folder.resolve("hidden.yaml"), "b");
-        Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
-        Files.setPosixFilePermissions(hidden, PosixFilePermissions.fromString("r--r-----"));
-        Path target = folder.resolve("next.yaml");
-        try (FileTarget file = new FileTarget(target, List.of(open, hidden))) {
+    void onlyItsOwnerMayReadANewSecretFile() throws IOException {
+        try (FileTarget file = new FileTarget(folder.resolve("next.yaml"), true)) {
             file.write("new");
-            assertThat(modes()).as("while it is written").containsValue("rw-r-----");
+            assertThat(modes().values()).as("while it is written").containsExactly("rw-------");
             file.commit();
         }
-        assertThat(modes()).containsEntry("next.yaml", "rw-r-----");
-        try (FileTarget file = new FileTarget(folder.resolve("other.yaml"), List.of(open))) {
-            file.write("new");
-            file.commit();
-        }
-        assertThat(modes())
-                .containsEntry(
-                        "other.yaml",
-                        modes(Files.createFile(folder.resolve("plain"))).get("plain"));
+        assertThat(modes()).isEqualTo(Map.of("next.yaml", "rw-------"));
     }
 
     @Test
@@ -80,7 +66,7 @@ class FileTargetTest {
         Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r-----"));
         Path left = Files.writeString(
                 folder.resolve(".page.html." + ProcessHandle.current().pid()), "of a process that was killed");
-        try (FileTarget file = new FileTarget(target, List.of())) {
+        try (FileTarget file = new FileTarget(target, false)) {
             file.write("new");
             assertThat(modes(left)).containsValue("rw-------");
             file.commit();
@@ -111,7 +97,7 @@ class FileTargetTest {
     }
 
     private static void write(Path target, String text) {
-        try (FileTarget file = new FileTarget(target, List.of())) {
+        try (FileTarget file = new FileTarget(target, false)) {
             file.write(text);
             file.commit();
         }

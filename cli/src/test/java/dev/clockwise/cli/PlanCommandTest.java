@@ -93,10 +93,10 @@ class PlanCommandTest {
                 .doesNotContain("note:");
     }
 
-    /** The topology after has passwords as the one before has: whoever may not read that may not read this. */
+    /** A topology may hold passwords. */
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void whatIsSavedIsAsHiddenAsWhatItIsMadeFrom() throws IOException {
+    void onlyItsOwnerMayReadASavedTopology() throws IOException {
         Path before = Files.writeString(folder.resolve("before.yaml"), "clockwise: 1\nnodes: [{ id: a }]\n");
         Files.setPosixFilePermissions(before, PosixFilePermissions.fromString("rw-r-----"));
         String plan = "plan -t " + before + " --add b --save " + folder.resolve("after.yaml") + " --html "
@@ -110,7 +110,7 @@ class PlanCommandTest {
         for (String made : List.of("after.yaml", "adopted.yaml")) {
             assertThat(Files.getPosixFilePermissions(folder.resolve(made)))
                     .as(made)
-                    .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
         assertThat(Files.getPosixFilePermissions(folder.resolve("plan.html")))
                 .as("which has no passwords")
