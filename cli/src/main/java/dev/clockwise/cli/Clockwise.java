@@ -1,5 +1,23 @@
 package dev.clockwise.cli;
 
+import dev.clockwise.cli.adopt.AdoptCommand;
+import dev.clockwise.cli.balance.BalanceCommand;
+import dev.clockwise.cli.check.CheckCommand;
+import dev.clockwise.cli.compare.CompareCommand;
+import dev.clockwise.cli.dialects.DialectsCommand;
+import dev.clockwise.cli.diff.DiffCommand;
+import dev.clockwise.cli.explain.ExplainCommand;
+import dev.clockwise.cli.imports.ImportCommand;
+import dev.clockwise.cli.owner.OwnerCommand;
+import dev.clockwise.cli.password.PasswordCommand;
+import dev.clockwise.cli.plan.PlanCommand;
+import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.Text;
+import dev.clockwise.cli.terminal.Version;
+import dev.clockwise.cli.up.UpCommand;
 import dev.clockwise.topology.document.DocumentException;
 import java.io.File;
 import java.io.PrintWriter;
@@ -16,7 +34,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The {@code clockwise} command: which node owns a key, and what moves when the nodes change. */
 @Command(
         name = "clockwise",
-        version = "clockwise " + Clockwise.VERSION,
+        version = "clockwise " + Version.NUMBER,
         mixinStandardHelpOptions = true,
         scope = CommandLine.ScopeType.INHERIT,
         description = "Which node owns this key, and what happens to the keys when the nodes change.",
@@ -32,9 +50,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "Completion for bash and zsh: source <(clockwise completion)"
         })
 public final class Clockwise implements Runnable {
-
-    /** The version of this program. */
-    static final String VERSION = "0.1.0";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -1,5 +1,6 @@
 package dev.clockwise.cli;
 
+import dev.clockwise.cli.terminal.Terminal;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -2,6 +2,8 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.cli.terminal.Text;
+import dev.clockwise.cli.terminal.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

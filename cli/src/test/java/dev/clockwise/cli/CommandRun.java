@@ -1,5 +1,7 @@
 package dev.clockwise.cli;
 
+import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

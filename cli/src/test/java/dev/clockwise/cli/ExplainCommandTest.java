@@ -6,6 +6,7 @@ import dev.clockwise.Explanation;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.explain.ExplainCommand;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.ModuloRule;
 import java.util.List;

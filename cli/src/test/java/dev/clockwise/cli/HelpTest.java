@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.cli.terminal.Exit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

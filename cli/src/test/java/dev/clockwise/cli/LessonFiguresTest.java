@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Share;
+import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.testkit.Peer;
 import java.io.IOException;
 import java.math.BigInteger;

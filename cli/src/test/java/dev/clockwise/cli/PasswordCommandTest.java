@@ -3,6 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.server.front.PasswordHash;
 import java.io.BufferedReader;
 import java.io.IOException;

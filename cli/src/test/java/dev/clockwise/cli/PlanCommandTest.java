@@ -10,6 +10,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.plan.ModuloCount;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.movement.KeyMovement;

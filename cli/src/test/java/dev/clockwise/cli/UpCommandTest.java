@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.embedded.EmbeddedNode;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.testkit.RedisServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -193,7 +194,7 @@ class UpDocumentTest {
             assertThat(get(url + "/metrics", token).body())
                     .contains("clockwise_topology_epoch{cluster=\"sessions\"} 1.0")
                     .contains("clockwise_topology_epoch{cluster=\"cache\"} 1.0")
-                    .contains("version=\"" + Clockwise.VERSION + "\"");
+                    .contains("version=\"" + Version.NUMBER + "\"");
         }
     }
 

@@ -1,0 +1,7 @@
+/**
+ * The verb {@code dialects}.
+ */
+@NullMarked
+package dev.clockwise.cli.dialects;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/**
+ * The verb {@code diff}.
+ */
+@NullMarked
+package dev.clockwise.cli.diff;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/**
+ * The verb {@code explain}.
+ */
+@NullMarked
+package dev.clockwise.cli.explain;
+
+import org.jspecify.annotations.NullMarked;

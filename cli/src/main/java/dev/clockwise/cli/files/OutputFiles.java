@@ -1,0 +1,74 @@
+package dev.clockwise.cli.files;
+
+import dev.clockwise.cli.terminal.Fault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The files that a command writes: all of them, or none where anything is wrong. Not safe for several threads. */
+public final class OutputFiles implements AutoCloseable {
+
+    private final Map<String, FileTarget> targets = new LinkedHashMap<>();
+
+    /**
+     * Opens drafts of the files that were asked for.
+     *
+     * @param inputs the files that are read, which are not to be written over
+     * @param asked the file of each option; null where it was not given
+     * @param secret the options whose files may hold passwords or keys
+     */
+    public OutputFiles(List<Path> inputs, Map<String, @Nullable Path> asked, List<String> secret) {
+        List<Path> taken = new ArrayList<>(inputs);
+        asked.forEach((option, file) -> {
+            if (file != null) {
+                if (taken.stream().anyMatch(other -> isSame(other, file))) {
+                    throw new Fault(option + " names " + file
+                            + ", which is read or written as something else: name another file; nothing was written");
+                }
+                taken.add(file);
+            }
+        });
+        try {
+            asked.forEach((option, file) -> {
+                if (file != null) {
+                    targets.put(option, new FileTarget(file, secret.contains(option)));
+                }
+            });
+        } catch (Fault e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Whether both name one regular file, or one that is not there yet. */
+    public static boolean isSame(Path a, Path b) {
+        try {
+            boolean plain = !Files.exists(b) || Files.isRegularFile(b);
+            return plain
+                    && (a.toAbsolutePath().normalize().equals(b.toAbsolutePath().normalize())
+                            || (Files.exists(a) && Files.exists(b) && Files.isSameFile(a, b)));
+        } catch (IOException e) {
+            return false; // opening it will tell
+        }
+    }
+
+    /** The draft of an option's file; null where it was not asked for. */
+    public @Nullable FileTarget of(String option) {
+        return targets.get(option);
+    }
+
+    /** Puts every file in its place. */
+    public void commit() {
+        targets.values().forEach(FileTarget::commit);
+    }
+
+    @Override
+    public void close() {
+        targets.values().forEach(FileTarget::close);
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * The verb {@code files}.
+ */
+@NullMarked
+package dev.clockwise.cli.files;
+
+import org.jspecify.annotations.NullMarked;

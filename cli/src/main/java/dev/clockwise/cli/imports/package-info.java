@@ -1,0 +1,7 @@
+/**
+ * The verb {@code import}.
+ */
+@NullMarked
+package dev.clockwise.cli.imports;
+
+import org.jspecify.annotations.NullMarked;

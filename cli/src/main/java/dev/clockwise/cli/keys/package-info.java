@@ -1,0 +1,7 @@
+/**
+ * The verb {@code keys}.
+ */
+@NullMarked
+package dev.clockwise.cli.keys;
+
+import org.jspecify.annotations.NullMarked;

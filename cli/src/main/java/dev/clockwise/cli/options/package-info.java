@@ -1,0 +1,7 @@
+/**
+ * The verb {@code options}.
+ */
+@NullMarked
+package dev.clockwise.cli.options;
+
+import org.jspecify.annotations.NullMarked;

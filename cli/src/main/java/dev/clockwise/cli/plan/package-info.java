@@ -1,0 +1,7 @@
+/**
+ * The verb {@code plan}.
+ */
+@NullMarked
+package dev.clockwise.cli.plan;
+
+import org.jspecify.annotations.NullMarked;

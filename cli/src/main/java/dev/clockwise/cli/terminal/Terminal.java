@@ -1,0 +1,108 @@
+package dev.clockwise.cli.terminal;
+
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a command talks to: standard input, output and error, and what is known of the screen. Not safe for several
+ * threads.
+ *
+ * @param in standard input
+ * @param out standard output
+ * @param error standard error, for warnings and progress
+ * @param typed whether a person types standard input
+ * @param screen whether a person reads standard output
+ * @param errorScreen whether a person reads standard error
+ * @param columns the width of the screen
+ * @param clock nanoseconds that pass, from any start, as {@code System.nanoTime}
+ * @param delay what runs a task after a time
+ */
+public record Terminal(
+        InputStream in,
+        Output out,
+        PrintStream error,
+        boolean typed,
+        boolean screen,
+        boolean errorScreen,
+        int columns,
+        LongSupplier clock,
+        Delay delay) {
+
+    private static final int DEFAULT_COLUMNS = 100;
+
+    /** The terminal of this process. The launcher tells its width, and which of the streams 0 to 2 are terminals. */
+    public static Terminal standard() {
+        Map<String, String> environment = System.getenv();
+        String terminals = Objects.requireNonNullElseGet(environment.get("CLOCKWISE_TTY"), Terminal::guessTerminals);
+        boolean dumb = "dumb".equals(environment.get("TERM"));
+        return new Terminal(
+                System.in,
+                Output.standard(),
+                new PrintStream(System.err, true, StandardCharsets.UTF_8),
+                terminals.contains("0"),
+                terminals.contains("1") && !dumb,
+                terminals.contains("2") && !dumb,
+                columns(environment.get("COLUMNS")),
+                System::nanoTime,
+                Delay::bySystem);
+    }
+
+    /** Without the launcher. Typed input must be noticed even then, or a password would show on the screen. */
+    private static String guessTerminals() {
+        if (console() != null) {
+            return "01";
+        }
+        try {
+            return Path.of("/dev/stdin").toRealPath().toString().matches("/dev/(pts|tty|console|hvc).*") ? "0" : "";
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** The console if both standard input and standard output are a terminal; else null. */
+    public static @Nullable Console console() {
+        System.setProperty("jdk.console", "java.base"); // the default of Java 22 to 24 takes any stream for a console
+        return System.console();
+    }
+
+    private static int columns(@Nullable String text) {
+        boolean number = text != null && text.matches("[1-9][0-9]{1,3}");
+        return number ? Math.max(40, Integer.parseInt(text)) : DEFAULT_COLUMNS;
+    }
+
+    private boolean coloured() {
+        return screen && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
+    }
+
+    /** The text in bold where a person reads it. */
+    public String bold(String text) {
+        return paint("1", text);
+    }
+
+    /** The text dimmed where a person reads it. */
+    public String dim(String text) {
+        return paint("2", text);
+    }
+
+    /** The text as a warning where a person reads it. */
+    public String warning(String text) {
+        return paint("33", text);
+    }
+
+    /** The text as the drawn part of a bar where a person reads it. */
+    public String bar(String text) {
+        return paint("36", text);
+    }
+
+    private String paint(String code, String text) {
+        return coloured() && !text.isEmpty() ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+    }
+}

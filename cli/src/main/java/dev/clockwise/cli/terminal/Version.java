@@ -1,0 +1,10 @@
+package dev.clockwise.cli.terminal;
+
+/** The version of this program. */
+public final class Version {
+
+    /** What {@code --version} prints. */
+    public static final String NUMBER = "0.1.0";
+
+    private Version() {}
+}
