@@ -422,9 +422,6 @@ class GoldenMappingTest {
             NATIVE     murmur3_32_code_point_low_bytes 212b8720adc31e0b
             NATIVE     murmur3_32_utf16_low_bytes_seed_fff 8e4c982ac7ad9403
             NATIVE     murmur3_64_cassandra bb800d7a390427af
-            NATIVE     murmur3_draft_31_seed_9001 14a97ff2e5a1c615
-            NATIVE     murmur3_draft_32_utf16 14a363264db4aca3
-            NATIVE     murmur3_draft_32_signed 48e11b621ae2a66b
             NATIVE     murmur2_32_length_seed d8046c8d63abbba2
             NATIVE     murmur2_31_seed_9747b28c 47a3b4241685f6f8
             NATIVE     murmur64a_seed_1234abcd 62d604e150d68a58
@@ -454,7 +451,6 @@ class GoldenMappingTest {
             NATIVE     wt6_avalanche d2b18538eee4e9cf
             NATIVE     java_hash_code 8ae602723113e128
             NATIVE     java_hash_code_abs 3f2d76d1d80cf5a9
-            NATIVE     java_hash_code_spread 8ae602723113e128
             NATIVE     elf_utf16   8ce2facdd3f43ae9
             NATIVE     rs_utf16    a1f1dcbffd9dc6cc
             NATIVE     lua_utf16   c6430d5bac43be58
@@ -466,9 +462,6 @@ class GoldenMappingTest {
             MODULO     murmur3_32_code_point_low_bytes a3e828572bc76f50
             MODULO     murmur3_32_utf16_low_bytes_seed_fff e0697ff034cfeecf
             MODULO     murmur3_64_cassandra 4d8a778e37f72b84
-            MODULO     murmur3_draft_31_seed_9001 078856415e32c0dc
-            MODULO     murmur3_draft_32_utf16 1e23de9248bb7cf4
-            MODULO     murmur3_draft_32_signed 93c737fd0c6375c6
             MODULO     murmur2_32_length_seed b70063c9facaaf47
             MODULO     murmur2_31_seed_9747b28c 83f1cacf66f98d07
             MODULO     murmur64a_seed_1234abcd 7452658e6dda9726
@@ -498,7 +491,6 @@ class GoldenMappingTest {
             MODULO     wt6_avalanche 9c9bd13730249eb3
             MODULO     java_hash_code 9ea060ca63379c79
             MODULO     java_hash_code_abs c70c852211bcf078
-            MODULO     java_hash_code_spread e6c04ba52661c66a
             MODULO     elf_utf16   24b0cec8303ec56e
             MODULO     rs_utf16    69ee2fcf6af536ed
             MODULO     lua_utf16   0e40d8dd10e33521
@@ -585,8 +577,6 @@ class GoldenMappingTest {
                 .hasSize(Arrays.stream(Shape.values())
                         .mapToInt(each -> hashes(each).size())
                         .sum());
-        // JAVA_HASH_CODE and its SPREAD differ in lower halves alone, and no key has the upper half of a native point.
-        assertThat(golden.remove("NATIVE java_hash_code_spread")).isEqualTo(golden.get("NATIVE java_hash_code"));
         assertThat(golden.values()).doesNotHaveDuplicates();
     }
 }

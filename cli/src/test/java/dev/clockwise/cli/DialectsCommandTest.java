@@ -78,13 +78,13 @@ class DialectsCommandTest {
         JsonNode all = CommandRun.of("dialects", "--json").json();
         assertThat(all.get("dialects")).hasSize(Dialects.all().size());
         assertThat(all.get("refused")).hasSize(Dialects.refused().size());
-        JsonNode one = CommandRun.of("dialects", "ignite", "--json").json();
-        assertThat(one.get("name").asString()).isEqualTo("ignite");
+        JsonNode one = CommandRun.of("dialects", "xmemcached-libmemcached", "--json").json();
+        assertThat(one.get("name").asString()).isEqualTo("xmemcached-libmemcached");
         assertThat(one.get("proof").asString()).isEqualTo("run");
         assertThat(one.get("points").isNull()).isTrue();
-        assertThat(one.get("parameters").get(0).get("standard").asString()).isEqualTo("1024");
-        assertThat(one.get("parameters").get(0).get("type").asString()).isEqualTo("integer");
-        assertThat(one.get("attributes").get(0).get("name").asString()).isEqualTo("consistentId");
+        assertThat(one.get("parameters").get(1).get("standard").asString()).isEqualTo("100");
+        assertThat(one.get("parameters").get(1).get("type").asString()).isEqualTo("integer");
+        assertThat(one.get("attributes").get(0).get("name").asString()).isEqualTo("server");
         assertThat(one.get("attributes").get(0).get("required").asBoolean()).isFalse();
         assertThat(CommandRun.of("dialects", "redis-cluster", "--json")
                         .json()

@@ -60,8 +60,7 @@ class DiffCommandTest {
         String owners = owners(right);
         assertThat(differing("diff", left, "--owners", owners).lines())
                 .contains(
-                        "cause           weights: 10.0.0.1:11211, 10.0.0.7:11211 weigh 3 on the left, 1 on the right",
-                        "                with that changed all 3,000 keys tried have the same node");
+                        "cause           none found: no dialect gives these owners with the nodes and weights on the left");
     }
 
     private String owners(String document) throws IOException {
@@ -177,7 +176,8 @@ class DiffCommandTest {
         String left = document("left.yaml", "{ dialect: uhashring }", DiffCommandTest::server);
         String python = document("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::bare);
         assertThat(differing("diff", left, "--owners", owners(python)).lines())
-                .contains("cause           dialect: uhashring on the left, pymemcache on the right");
+                .contains("cause           dialect: uhashring on the left, pymemcache on the right",
+                        "                with that changed all 3,000 keys tried have the same node");
         Path few = folder.resolve("few.tsv");
         Files.writeString(few, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");
         assertThat(differing("diff", left, "--owners", few.toString()).lines())

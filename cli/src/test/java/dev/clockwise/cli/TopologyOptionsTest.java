@@ -100,7 +100,7 @@ class TopologyOptionsTest {
 
     /** What the nodes of another system hold is nothing that a planner could know. */
     @ParameterizedTest
-    @ValueSource(strings = {"redis-cluster", "npm-cluster-key-slot", "hazelcast", "infinispan"})
+    @ValueSource(strings = {"redis-cluster", "npm-cluster-key-slot", "hazelcast"})
     void slotsOfADialectOnlyAFileNames(String dialect) {
         assertThat(refusalOf(dialect))
                 .isEqualTo("--placement " + dialect + " takes slots that the nodes name, and --nodes names none: use a"

@@ -9,23 +9,16 @@ import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Nodes ranked for each position as another system does it: its rendezvous or its numbering.
  *
- * <p>A space of at most {@value #MAX_SLOTS} positions is compiled to a table, so that shares and movement are exact:
- * the partitions of a system that ranks nodes for each of them.
- *
  * @param keyHash how a key becomes a position, in a space of at most 2^64
  * @param ranking the ranking
  */
 public record RankedRule(PositionHash keyHash, Ranking ranking) implements PlacementRule {
-
-    /** The most positions that are compiled to a table. */
-    public static final int MAX_SLOTS = 1 << 16;
 
     /**
      * Checks the space.
@@ -52,22 +45,15 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
         listed.forEach(ranking::weight);
         Ranking.Ranker unused = ranking.ranker(listed); // refuses what cannot be ranked
         long active = Members.activeIn(topology);
-        return isTable(active)
-                ? RankedSlots.footprint(keyHash.space().size().longValueExact(), active)
-                : new Footprint(active, Footprint.array(active, Long.BYTES));
-    }
-
-    private boolean isTable(long active) {
-        return active >= 2 && keyHash.space().size().compareTo(BigInteger.valueOf(MAX_SLOTS)) <= 0;
+        return new Footprint(active, Footprint.array(active, Long.BYTES));
     }
 
     @Override
     public Placement place(Topology topology) {
         Members members = new Members(topology);
         RankedOdds odds = new RankedOdds(keyHash.space(), members, Listing.active(topology), ranking, false);
-        Ownership ownership = isTable(members.count()) ? new RankedSlots(odds, members) : odds;
         return new PositionPlacement(
-                topology, keyHash, ownership, footprint(topology), new RankWalk("the node that ranks first for it"));
+                topology, keyHash, odds, footprint(topology), new RankWalk("the node that ranks first for it"));
     }
 
     /**

@@ -74,7 +74,6 @@ class HashFunctionTest {
         "one_at_a_time_unsigned, a,                               ca2e9442",
         "java_hash_code, polygenelubricants,                      80000000",
         "java_hash_code_abs, polygenelubricants,                  80000000",
-        "java_hash_code_spread, polygenelubricants,               80008000",
         "md5,        '',                                          d41d8cd98f00b204e9800998ecf8427e",
         "md5,        abc,                                         900150983cd24fb0d6963f7d28e17f72",
         "sha1,       '',                                          da39a3ee5e6b4b0d3255bfef95601890afd80709",
@@ -141,7 +140,6 @@ class HashFunctionTest {
                         .map(function -> function + " " + function.bits()))
                 .containsExactly(
                         "murmur3_31_length_prefix 31",
-                        "murmur3_draft_31_seed_9001 31",
                         "murmur2_31_seed_9747b28c 31",
                         "crc15 15",
                         "java_hash_code_abs 31",

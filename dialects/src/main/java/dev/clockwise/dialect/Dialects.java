@@ -26,7 +26,6 @@ public final class Dialects {
         all.addAll(Nginx.all());
         all.addAll(Haproxy.all());
         all.addAll(Envoy.all());
-        all.addAll(Grpc.all());
         all.addAll(Varnish.all());
         all.addAll(Mcrouter.all());
         all.addAll(Dubbo.all());
@@ -41,9 +40,9 @@ public final class Dialects {
         all.addAll(Perl.all());
         all.addAll(RedisCluster.all());
         all.addAll(Cassandra.all());
-        all.addAll(Partitioned.all());
+        all.addAll(Kafka.all());
+        all.addAll(Hazelcast.all());
         all.addAll(Guava.all());
-        all.addAll(Pekko.all());
         return List.copyOf(all);
     }
 

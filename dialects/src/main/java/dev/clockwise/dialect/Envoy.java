@@ -82,7 +82,6 @@ final class Envoy {
         return ring(new EnvoyPoints(
                         PositionHash.of(points, Space.BITS_64),
                         LABEL,
-                        EnvoyHosts.Order.LISTED,
                         values.number("minimumRingSize"),
                         most))
                 .build();

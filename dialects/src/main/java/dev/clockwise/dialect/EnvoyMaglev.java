@@ -27,13 +27,13 @@ record EnvoyMaglev(int size) implements TableFill {
 
     @Override
     public long size(Topology topology) {
-        EnvoyHosts.of(topology, EnvoyHosts.Order.LISTED);
+        EnvoyHosts.of(topology);
         return size;
     }
 
     @Override
     public Node[] entries(Topology topology) {
-        EnvoyHosts hosts = EnvoyHosts.of(topology, EnvoyHosts.Order.LISTED);
+        EnvoyHosts hosts = EnvoyHosts.of(topology);
         LabelTemplate.Speller speller = Envoy.LABEL.speller(topology);
         List<Filler> fillers = new ArrayList<>();
         for (EnvoyHosts.Host host : hosts.hosts()) {

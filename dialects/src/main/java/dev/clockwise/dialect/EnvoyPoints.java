@@ -8,20 +8,18 @@ import dev.clockwise.placement.PointRule;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 
 /**
- * The points of Envoy's ring_hash, which gRPC has too: {@code label_i}, i from 0, for each host in turn as long as
+ * The points of Envoy's ring_hash: {@code label_i}, i from 0, for each host in turn as long as
  * fewer points were made than are due to it and those before.
  *
  * @param hash how a label becomes a point
  * @param label the label without its number
- * @param order the order of hosts
  * @param least how many points a ring has at least
  * @param most how many it has at most
  */
-record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order order, int least, int most)
+record EnvoyPoints(PositionHash hash, LabelTemplate label, int least, int most)
         implements PointRule {
 
     /**
@@ -38,13 +36,12 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order orde
 
     @Override
     public String canonical() {
-        return "points=" + least + ".." + most + " label=" + label + "_{i} hash=" + hash + " hosts="
-                + order.name().toLowerCase(Locale.ROOT);
+        return "points=" + least + ".." + most + " label=" + label + "_{i} hash=" + hash + " hosts=listed";
     }
 
     @Override
     public Maker maker(Topology topology) {
-        EnvoyHosts hosts = EnvoyHosts.of(topology, order);
+        EnvoyHosts hosts = EnvoyHosts.of(topology);
         double scale = Math.min(Math.ceil(hosts.least() * least) / hosts.least(), most);
         Map<String, Long> counts = new HashMap<>();
         double due = 0;

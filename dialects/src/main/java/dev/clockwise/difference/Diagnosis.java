@@ -13,6 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,14 +80,34 @@ public record Diagnosis(
     }
 
     /**
-     * Why a topology gives other owners than those recorded, by guessing what is known to tell systems apart.
+     * Which dialect gave these owners over the nodes of {@code left}. Builds up to some hundred placements.
      *
-     * @param keys keys, some hundreds or thousands; no cause is found for fewer than {@value #LEAST_OWNERS}
-     * @param owners for each the id of its recorded owner
+     * <p>It tries the dialect of {@code left} with one other choice of a parameter. Then it tries every dialect, with at
+     * most one choice that is not the standard. The first that gives all the owners is the cause.
+     *
+     * @param keys some hundred or thousand keys; fewer than {@value #LEAST_OWNERS} give no cause
+     * @param owners for each key, the id of its recorded owner
      */
     public static Diagnosis of(Topology left, List<byte[]> keys, List<String> owners) {
-        List<Cause> causes = new OwnerSearch(left, keys, owners).best().stream().toList();
+        List<Cause> causes = List.of();
+        if (keys.size() >= LEAST_OWNERS && !givesOwners(left, keys, owners)) {
+            causes = Stream.concat(ParameterChanges.choices(left).stream(), ParameterChanges.dialects(left).stream())
+                    .filter(change -> givesOwners(change.changed(), keys, owners))
+                    .limit(1)
+                    .map(change -> new Cause(change, Share.of(0, keys.size()), false))
+                    .toList();
+        }
         return new Diagnosis(causes, Optional.empty(), List.of(), "", "");
+    }
+
+    private static boolean givesOwners(Topology topology, List<byte[]> keys, List<String> owners) {
+        try {
+            Placement placement = Placement.of(topology);
+            return IntStream.range(0, keys.size())
+                    .allMatch(i -> placement.owner(keys.get(i)).id().equals(owners.get(i)));
+        } catch (IllegalArgumentException e) {
+            return false; // this dialect cannot place these nodes
+        }
     }
 
     /**

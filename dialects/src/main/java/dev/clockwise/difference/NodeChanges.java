@@ -121,7 +121,7 @@ final class NodeChanges {
     }
 
     /** The weights of nodes, such as {@code a, b, c weigh 3}, or {@code a=2, b=3}. */
-    static String weights(List<Node> nodes) {
+    private static String weights(List<Node> nodes) {
         boolean equal = nodes.stream().map(Node::weight).distinct().count() == 1;
         if (equal) {
             return Words.ids(nodes)
@@ -135,7 +135,7 @@ final class NodeChanges {
     }
 
     /** The weights that the same nodes have on the other side. */
-    static String weightsThere(List<Node> nodes, List<Node> others) {
+    private static String weightsThere(List<Node> nodes, List<Node> others) {
         boolean equal = Stream.of(nodes, others)
                 .allMatch(side -> side.stream().map(Node::weight).distinct().count() == 1);
         return equal ? others.get(0).weight().toPlainString() : weights(others);
@@ -232,7 +232,7 @@ final class NodeChanges {
         }
     }
 
-    static String idInsteadOfAddress(Node node) {
+    private static String idInsteadOfAddress(Node node) {
         return node.id() + " has none, so its id is hashed, not its address " + NodeMatch.bareAddress(node) + ",";
     }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * threads.
  */
 final class RuleParts {
+
+    /** The part of a hash's name that tells how it reads bytes. */
+    private static final Pattern READING = Pattern.compile("_(unsigned|signed|utf16|code_point_low_bytes)");
+
+    /** In the names of hashes that read a key as text. */
+    private static final Pattern TEXT = Pattern.compile("utf16|low_bytes");
 
     private final Topology left;
     private final Topology right;
@@ -226,7 +233,7 @@ final class RuleParts {
         }
         if (before.function() != after.function() || !before.cut().equals(after.cut())) {
             candidates.add(
-                    HashChoices.aspect(before, after, Aspect.KEY_HASH),
+                    aspect(before, after, Aspect.KEY_HASH),
                     "keys by " + Words.hash(before),
                     "keys by " + Words.hash(after),
                     topology(() -> maker.of(PositionHash.of(after.function(), after.cut(), before.space())
@@ -245,7 +252,7 @@ final class RuleParts {
         PositionHash keys = from.keyHash();
         if (other) {
             candidates.add(
-                    HashChoices.aspect(before, after, Aspect.POINT_HASH),
+                    aspect(before, after, Aspect.POINT_HASH),
                     "points by " + Words.hash(before),
                     "points by " + Words.hash(after),
                     topology(() -> hashed(from, to)
@@ -255,7 +262,7 @@ final class RuleParts {
         PositionHash keysAfter = to.keyHash();
         if (other && (keys.function() != keysAfter.function() || !keys.cut().equals(keysAfter.cut()))) {
             candidates.add(
-                    HashChoices.aspect(before, after, Aspect.HASH),
+                    aspect(before, after, Aspect.HASH),
                     Words.hash(before) + keys(before, keys),
                     Words.hash(after) + keys(after, keysAfter),
                     topology(() -> hashed(from, to)
@@ -351,5 +358,18 @@ final class RuleParts {
 
     private static boolean equal(@Nullable Object a, @Nullable Object b) {
         return a == null ? b == null : a.equals(b);
+    }
+
+    /** In what two variants of one hash differ; {@code otherwise} for unrelated hashes. */
+    private static Aspect aspect(PositionHash from, PositionHash to, Aspect otherwise) {
+        String before = from.function().toString();
+        String after = to.function().toString();
+        if (before.equals(after)) {
+            return Aspect.DIGEST_BYTES;
+        }
+        if (!READING.matcher(before).replaceAll("").equals(READING.matcher(after).replaceAll(""))) {
+            return otherwise;
+        }
+        return TEXT.matcher(before + after).find() ? Aspect.KEY_ENCODING : Aspect.SIGN;
     }
 }

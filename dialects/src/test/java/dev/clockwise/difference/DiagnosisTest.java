@@ -450,15 +450,8 @@ class DiagnosisTest {
     }
 
     @Test
-    void recordedOwners() {
-        List<Node> heavy = each(node -> node.id().endsWith("1:11211") ? node.withWeight(3) : node);
-        Topology weighed = dialect("twemproxy-ketama", Map.of(), heavy);
+    void recordedOwnersTellTheirDialect() {
         Topology even = dialect("twemproxy-ketama");
-        assertRecorded(weighed, even, "weights", "1");
-        assertRecorded(even, weighed, "weights", "3");
-        List<Node> eleven = TWELVE.subList(0, 11);
-        assertRecorded(even, dialect("twemproxy-ketama", Map.of(), eleven), "nodes", "none of these");
-        assertRecorded(dialect("twemproxy-ketama", Map.of(), eleven), even, "nodes", "10.0.0.12:11211");
         assertRecorded(even, dialect("twemproxy-ketama", Map.of("hash", "md5"), TWELVE), "hash", "md5");
         assertRecorded(even, dialect("pymemcache"), "dialect", "pymemcache");
         assertRecorded(even, dialect("spymemcached-ketama", Map.of("format", "LIBMEMCACHED"), TWELVE), "hash", "md5");
@@ -467,12 +460,6 @@ class DiagnosisTest {
                 Topology.of(ketama().build(), TWELVE),
                 "dialect",
                 "libketama");
-        RingRule.Builder own = ketama().label("{id}*{i}");
-        assertRecorded(
-                Topology.of(own.build(), TWELVE),
-                Topology.of(own.boundary(Boundary.AT_OR_BEFORE).build(), TWELVE),
-                "boundary",
-                "at-or-before");
     }
 
     private static void assertRecorded(Topology left, Topology real, String name, String right) {

@@ -17,9 +17,11 @@ import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.Tie;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Differences that were met in the field, their sizes and their causes. */
@@ -137,22 +139,6 @@ class DifferenceTest {
         return Node.of(id).withPoints(List.of(dev.clockwise.Position.of(point)));
     }
 
-    /** Each change that is known to tell systems apart is found to be the cause, where it moves any key. */
-    @Test
-    void everySingleChangeIsFound() {
-        Topology left = of(ketama().build(), servers(6, "10.0.0.%d:11311"));
-        for (Change change : RuleChanges.of(left)) {
-            if (change.right().contains("{name}")) {
-                continue; // these nodes have none
-            }
-            Diagnosis diagnosis = Diagnosis.of(left, change.changed());
-            boolean alike = diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
-            assertThat(alike || diagnosis.isWhole())
-                    .as(change.aspect() + ": " + change.left() + " to " + change.right())
-                    .isTrue();
-        }
-    }
-
     @Test
     void aTie() {
         RingRule rule = RingRule.builder()
@@ -164,5 +150,30 @@ class DifferenceTest {
         Topology low = of(rule, EIGHT);
         Topology high = of(rule.change().tie(Tie.HIGHEST_ID).build(), EIGHT);
         assertThat(cause(low, high).change().aspect()).isEqualTo(Aspect.TIE);
+    }
+
+    /** A change of one part of a ring is explained in full, if it moves any key. */
+    @Test
+    void everySingleChangeIsFound() {
+        Topology left = of(ketama().build(), servers(6, "10.0.0.%d:11311"));
+        for (RingRule rule : singleChanges()) {
+            Diagnosis diagnosis = Diagnosis.of(left, of(rule, left.nodes()));
+            boolean alike = diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
+            assertThat(alike || diagnosis.isWhole()).as("%s", rule).isTrue();
+        }
+    }
+
+    private static List<RingRule> singleChanges() {
+        List<RingRule> rules = new ArrayList<>();
+        Stream.of(Boundary.values()).forEach(each -> rules.add(ketama().boundary(each).build()));
+        Stream.of(Tie.values()).forEach(each -> rules.add(ketama().tie(each).build()));
+        Stream.of(FloatCount.values()).forEach(each -> rules.add(ketama().count(each).build()));
+        Stream.of(40, 100, 1024).forEach(each -> rules.add(ketama().points(each).build()));
+        Stream.of("{socket}-{i}", "{host:short}-{i}", "{id}{i}", "{id}#{i}")
+                .forEach(each -> rules.add(ketama().label(each).build()));
+        for (HashFunction function : HashFunction.values()) {
+            rules.add(ketama().keyHash(function, DigestCut.whole(function)).build());
+        }
+        return rules;
     }
 }

@@ -60,7 +60,8 @@ public final class DiffCommand implements Callable<Integer> {
     @Option(
             names = "--owners",
             paramLabel = "FILE",
-            description = "Instead of RIGHT, the owners that a real program gave: KEY<TAB>OWNER, one a line.")
+            description = "Instead of RIGHT, the owners that a real program gave: KEY<TAB>OWNER, one a line."
+                    + " If they differ, diff looks for the dialect that gave them.")
     private @Nullable Path owners;
 
     @Option(

@@ -168,7 +168,7 @@ final class DiffText {
         long keys = diff.keys().get(0).difference().keys();
         return keys < Diagnosis.LEAST_OWNERS
                 ? "not looked for: that takes " + Diagnosis.LEAST_OWNERS + " keys or more"
-                : "none found: no change of the left that is known to tell systems apart removes half of it";
+                : "none found: no dialect gives these owners with the nodes and weights on the left";
     }
 
     private static String sides(Change change) {

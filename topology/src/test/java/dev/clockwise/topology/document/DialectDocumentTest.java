@@ -71,11 +71,11 @@ class DialectDocumentTest {
     @Test
     void standardsAreLeftOut() {
         String document =
-                document("{ dialect: pekko, virtualNodesFactor: 100, keys: bytes }", "{ id: a, name: \"akka://a\" }");
+                document("{ dialect: envoy-ring-hash, minimumRingSize: 100, hashFunction: MURMUR_HASH_2 }", "{ id: a, order: 0 }");
         assertThat(TopologyDocument.write(parse(document), DocumentFormat.YAML)).isEqualTo(document);
-        String spelled = document("{ dialect: pekko, virtualNodesFactor: 10, keys: String }");
+        String spelled = document("{ dialect: envoy-ring-hash, minimumRingSize: 1024, hashFunction: XX_HASH }");
         assertThat(TopologyDocument.write(parse(spelled), DocumentFormat.YAML))
-                .isEqualTo(document("{ dialect: pekko }"));
+                .isEqualTo(document("{ dialect: envoy-ring-hash }"));
     }
 
     @Test
@@ -167,9 +167,9 @@ class DialectDocumentTest {
             dialect: guava, hsh: murmur3_128 | id: a | 3:30: unknown field "hsh" in a placement of dialect guava, whose fields are dialect, hash: write hash
             dialect: guava, type: ring | id: a | 3:30: unknown field "type" in a placement of dialect guava, whose fields are dialect, hash: remove it
             dialect: guava, hash: md5 | id: a | 3:36: hash must be one of murmur3_128, farmHashFingerprint64 (was md5): choose one
-            dialect: ignite, partitions: 0 | id: a | 3:43: partitions must be an integer from 1 to 999999999 (was 0): choose one in that range
-            dialect: ignite, partitions: many | id: a | 3:43: partitions must be an integer from 1 to 999999999 (was many): write it in digits, without quotes
-            dialect: ignite, partitions: 70000 | id: a | 3:43: partitions of ignite must be from 1 to 65000 (was 70000): lower them
+            dialect: hazelcast, partitions: 0 | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was 0): choose one in that range
+            dialect: hazelcast, partitions: many | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was many): write it in digits, without quotes
+            dialect: envoy-ring-hash, maximumRingSize: 9000000 | id: a | 3:57: maximumRingSize must be at most 8388608 (was 9000000): lower it
             dialect: kafka | id: a | 6:5: node "a" must have order in a placement by kafka, which is the number of the partition (it has none): add it; nothing was built
             dialect: kafka | id: a, order: first | 6:21: order of node "a" must be an integer from 0 to 2147483646 (was "first"): number the nodes as the other system lists them; nothing was built
             dialect: kafka | id: a, order: 0, server: b | 6:32: node "a" must not have server, which this placement of dialect kafka does not ask for (has "b"): remove it
@@ -191,7 +191,6 @@ class DialectDocumentTest {
             dialect: haproxy-consistent | id: a, order: 0, weight: 257 | 6:32: weight of node "a" must be at most 256, the greatest that the other system takes (was 257): scale all weights down; nothing was built
             dialect: haproxy-consistent, hashKey: addr | id: "a:80" | 6:5: node "a:80" must have an IPv4 address and a port as its server, as in 10.0.0.1:80, as its points are made from it (was "a:80"): give it that; nothing was built
             dialect: mcrouter-weighted-ch3 | id: a, order: 0, weight: 2 | 6:32: weight of node "a" must be at most 1 (was 2): scale all weights down; nothing was built
-            dialect: infinispan | id: a, slots: "0-254" | 3:1: segment 255 must belong to a node (none of the 1 that are listed names it): give it to one; nothing was built
             """)
     void isRefusedInOneLine(String placement, String node, String message) {
         assertThat(refusal("{ " + placement + " }", "{ " + node + " }")).isEqualTo(message);
@@ -235,7 +234,6 @@ class DialectDocumentTest {
             hazelcast | id: a, slots: "5" | id: b, slots: "5" | 7:21: slot 5 must belong to one node
             envoy-ring-hash | id: a | id: b, localityWeight: x | 7:30: localityWeight of node "b" must be a whole number
             envoy-ring-hash | id: a, locality: x, localityWeight: 1 | id: b | 7:5: node "b" must have a locality
-            ignite | id: a, uuid: 6c2ee6f6-5d2e-4a3e-8b34-4a4a6a7d8d11 | id: b, uuid: x | 7:20: uuid of node "b" must be a UUID
             nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" must weigh 0
             """)
     void aNodeIsRefusedOnItsLine(String dialect, String first, String second, String message) {
@@ -346,7 +344,7 @@ class DialectDocumentTest {
                         Dialects.named("cassandra-random").orElseThrow().rule()))
                 .contains("tokens");
         assertThat(TopologyDocument.pointField(
-                        Dialects.named("infinispan").orElseThrow().rule()))
+                        Dialects.named("hazelcast").orElseThrow().rule()))
                 .contains("slots");
         assertThat(TopologyDocument.pointField(
                         Dialects.named("kafka").orElseThrow().rule()))

@@ -1,0 +1,27 @@
+package dev.clockwise.dialect;
+
+import dev.clockwise.Space;
+import dev.clockwise.dialect.Dialect.Parameter;
+import dev.clockwise.dialect.Dialect.Proof;
+import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.SlotTableRule;
+import java.util.List;
+
+/** How Hazelcast chooses the partition of a key. */
+final class Hazelcast {
+
+    private Hazelcast() {}
+
+    static List<Dialect> all() {
+        return List.of(new Dialect(
+                "hazelcast",
+                "Hazelcast 5.5, keys of type String",
+                "murmur3 modulo the number of partitions, which the nodes name as slots",
+                Proof.RUN,
+                List.of(Parameter.number("partitions", "how many partitions there are", 271)),
+                List.of(),
+                values -> new SlotTableRule(PositionHash.of(
+                        HashFunction.MURMUR3_31_LENGTH_PREFIX, Space.modulus(values.number("partitions"))))));
+    }
+}

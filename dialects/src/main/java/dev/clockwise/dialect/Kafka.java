@@ -1,0 +1,28 @@
+package dev.clockwise.dialect;
+
+import dev.clockwise.Space;
+import dev.clockwise.dialect.Dialect.Attribute;
+import dev.clockwise.dialect.Dialect.Proof;
+import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.TableRule;
+import java.util.List;
+
+/** How a producer of Apache Kafka chooses the partition of a record. */
+final class Kafka {
+
+    private Kafka() {}
+
+    static List<Dialect> all() {
+        return List.of(new Dialect(
+                "kafka",
+                "Apache Kafka 3.9: the partitioner of records with a key",
+                "murmur2 modulo the number of partitions; each node is a partition",
+                Proof.RUN,
+                List.of(),
+                List.of(Attribute.number("the number of the partition")),
+                values -> new TableRule(
+                        PositionHash.of(HashFunction.MURMUR2_31_SEED_9747B28C, Space.bits(31)),
+                        new ListFill(ListFill.Order.LISTED, ListFill.Repeats.ONCE))));
+    }
+}
