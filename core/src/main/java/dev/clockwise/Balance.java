@@ -1,7 +1,5 @@
 package dev.clockwise;
 
-import dev.clockwise.balance.KeyBalance;
-import dev.clockwise.balance.Shares;
 import dev.clockwise.placement.Odds;
 import java.math.BigInteger;
 import java.util.ArrayList;

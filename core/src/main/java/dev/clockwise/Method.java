@@ -8,12 +8,10 @@ public enum Method {
     EXACT,
     /** Theory, such as two independent hashes; the expectation over all keys. */
     EXPECTED,
-    /** A random sample of positions, with its size and interval. */
-    SAMPLED,
     /** The keys that the user gave, each counted. */
     COUNTED;
 
-    /** The word used in JSON and on the terminal: {@code exact}, {@code expected}, {@code sampled}, {@code counted}. */
+    /** The word used in JSON and on the terminal: {@code exact}, {@code expected}, {@code counted}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -1,13 +1,11 @@
 package dev.clockwise;
 
-import dev.clockwise.movement.ArcList;
-import dev.clockwise.movement.CopyMovement;
+import dev.clockwise.movement.CopySweep;
 import dev.clockwise.movement.ExactMovement;
 import dev.clockwise.movement.ExpectedMovement;
-import dev.clockwise.movement.KeyMovement;
-import dev.clockwise.movement.ResiduePairs;
 import dev.clockwise.placement.ModuloRule;
-import dev.clockwise.placement.Odds;
+import dev.clockwise.placement.Partition;
+import dev.clockwise.placement.Spans;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -15,27 +13,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The difference of two placements: which keys change owner, from which node to which.
+ * What a change of the topology moves: which keys get another owner, from which node to which.
  *
- * <p>Nodes are the same when their ids are. One that is on both sides is <em>unchanged</em> where nothing else is asked
- * of it: its weight and its zone are as before, and so are its points where the user names them, which he does for
- * range and for custom rings with given points. Points that a planner assigns ({@link PlacementRule#isPlanned()}) are
- * its answer to what is asked, so that other ones make no changed node; nor does another address, or another rule. What
- * moves between unchanged nodes is {@link #needless()}, whoever moved it.
+ * <p>A movement is exact ({@link #between}), expected by theory ({@link #expected}), or counted over the user's keys
+ * ({@link #counting}). {@link #bestMethod} tells which of them is possible, and {@link #of} chooses. The package {@link
+ * dev.clockwise.movement} computes the flows.
  *
- * <p>A movement is {@link Method#EXACT} over the whole space, {@link
- * Method#EXPECTED} where the two sides hash keys differently or only odds are known, or {@link Method#COUNTED} over the
- * user's keys; each has a factory of its own, so that they are not mistaken for one another. Immutable and safe for any
- * thread.
+ * <p>Nodes are the same when their ids are. Keys that move between {@linkplain #isUnchanged unchanged} nodes are {@link
+ * #needless()}. Immutable and safe for any thread.
  *
  * <pre>{@code
  * Movement move = Movement.between(ring, ring.plus(Node.of("cache-4"))); // exact: all of it to cache-4
  * }</pre>
  */
 public final class Movement {
+
+    /** The most flows that are listed where any node may send keys to any other. */
+    private static final long MAX_FLOWS = 1 << 22;
 
     private static final Comparator<Flow> LARGEST_FIRST = Comparator.comparing(Flow::share)
             .reversed()
@@ -46,9 +42,9 @@ public final class Movement {
     private final Placement after;
     private final Method method;
     private final List<Flow> flows;
-    private final @Nullable ArcList arcs;
+    private final List<Arc> arcs;
 
-    private Movement(Placement before, Placement after, Method method, List<Flow> flows, @Nullable ArcList arcs) {
+    Movement(Placement before, Placement after, Method method, List<Flow> flows, List<Arc> arcs) {
         this.before = before;
         this.after = after;
         this.method = method;
@@ -61,23 +57,97 @@ public final class Movement {
     }
 
     /**
-     * The exact movement between two placements of one key hash whose nodes own cells of positions. O(points of both);
-     * two rings of 160,000 points take some tens of milliseconds, and 24 bytes an arc are kept.
+     * The best way to know the movement between two placements.
      *
-     * <p>Between two placements by remainders ({@code modulo} and {@code maglev}) the shares are exact while the least
-     * common multiple of their moduli, or the space, is at most 2^24, so always between two tables of {@code maglev} of
-     * one size; between two of {@code modulo} also where that multiple passes a 2^16th of the space; and {@link
-     * Method#EXPECTED} otherwise, within that multiple over the size of the space.
+     * <ul>
+     *   <li>{@link Method#EXACT} needs one key hash. Either both sides have arcs (rings, slots), or their owners repeat
+     *       after at most 2^24 positions (modulo, maglev).
+     *   <li>{@link Method#EXPECTED}: the key hashes differ, a side draws for each key (rendezvous, jump), or the two
+     *       sides are independent (a ring and modulo).
+     *   <li>{@link Method#COUNTED}: nothing else is possible. This also holds beyond 2^22 pairs of nodes, unless the
+     *       movement is exact by arcs.
+     * </ul>
+     */
+    public static Method bestMethod(Placement before, Placement after) {
+        boolean comparable = before.keyHash().equals(after.keyHash())
+                && before.ownership() instanceof Partition
+                && after.ownership() instanceof Partition;
+        if (comparable && haveArcs(before, after)) {
+            return Method.EXACT;
+        }
+        if (pairs(before, after) > MAX_FLOWS) {
+            return Method.COUNTED;
+        }
+        if (comparable && ExactMovement.hasShortPeriod(before, after)) {
+            return Method.EXACT;
+        }
+        return !comparable || ExpectedMovement.areIndependent(before, after) ? Method.EXPECTED : Method.COUNTED;
+    }
+
+    /** Whether the {@linkplain #bestMethod best method} is exact. */
+    public static boolean isExact(Placement before, Placement after) {
+        return bestMethod(before, after) == Method.EXACT;
+    }
+
+    /**
+     * The exact movement if it is possible, else the expected one. {@link #method} tells which it is.
      *
-     * @throws IllegalArgumentException if it is not {@linkplain #isExact to be had}: use {@link #expected} or {@link
-     *     #counting}
+     * @throws IllegalArgumentException if keys must be {@linkplain #counting counted}
+     */
+    public static Movement of(Placement before, Placement after) {
+        return isExact(before, after) ? between(before, after) : expected(before, after);
+    }
+
+    /**
+     * The exact movement. O(points of both): two rings of 160,000 points take some tens of milliseconds.
+     *
+     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is another
      */
     public static Movement between(Placement before, Placement after) {
         requireOneHash(before, after);
-        requireCells(before);
-        requireCells(after);
+        require(Method.EXACT, before, after);
         ExactMovement exact = ExactMovement.of(before, after);
-        return new Movement(before, after, exact.method(), exact.flows(), exact.arcs());
+        return new Movement(before, after, Method.EXACT, exact.flows(), exact.arcs());
+    }
+
+    /**
+     * The movement that theory expects. Rendezvous and jump have their own formulas. Other sides are taken as
+     * independent: the flow from a to b is the share of a before times the share of b after. O(pairs of nodes).
+     *
+     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is another
+     */
+    public static Movement expected(Placement before, Placement after) {
+        require(Method.EXPECTED, before, after);
+        return new Movement(before, after, Method.EXPECTED, ExpectedMovement.of(before, after), List.of());
+    }
+
+    private static void require(Method asked, Placement before, Placement after) {
+        Method best = bestMethod(before, after);
+        if (best == asked) {
+            return;
+        }
+        String movement = "the movement between " + types(before, after);
+        if (best != Method.COUNTED) {
+            throw new IllegalArgumentException(movement + " is " + best + ", not " + asked + ": use Movement.of");
+        }
+        if (pairs(before, after) > MAX_FLOWS) {
+            throw new IllegalArgumentException("a movement in which any node may send keys to any other lists at most "
+                    + MAX_FLOWS + " flows (was " + pairs(before, after) + " pairs of nodes): count keys instead");
+        }
+        throw new IllegalArgumentException(
+                movement + " cannot be computed (their owners do not repeat within 2^24 positions): count keys instead");
+    }
+
+    private static boolean haveArcs(Placement before, Placement after) {
+        return before.ownership() instanceof Spans && after.ownership() instanceof Spans;
+    }
+
+    private static long pairs(Placement before, Placement after) {
+        return (1L + before.topology().nodes().size()) * (1L + after.topology().nodes().size());
+    }
+
+    private static String types(Placement before, Placement after) {
+        return before.topology().rule().type() + " and " + after.topology().rule().type();
     }
 
     private static void requireOneHash(Placement before, Placement after) {
@@ -87,58 +157,9 @@ public final class Movement {
         }
     }
 
-    private static void requireCells(Placement placement) {
-        if (placement.ownership() instanceof Odds) {
-            throw new IllegalArgumentException(
-                    "exact movement needs placements whose nodes own cells of positions (was "
-                            + placement.topology().rule().type() + "): use expected or counting");
-        }
-    }
-
-    /**
-     * The movement by the best account of it: {@link #between} where it is to be had, else {@link #expected}; {@link
-     * #method} tells which it was.
-     *
-     * @throws IllegalArgumentException if flows between all pairs of nodes are too many: count keys instead
-     */
-    public static Movement of(Placement before, Placement after) {
-        return isExact(before, after) ? between(before, after) : expected(before, after);
-    }
-
-    /** Whether {@link #between} can be had, and so {@link #expected} cannot. */
-    public static boolean isExact(Placement before, Placement after) {
-        return ExactMovement.isPossible(before, after);
-    }
-
-    /**
-     * The movement that theory expects where no exact one is to be had. Between two rendezvous placements, or two of
-     * jump, of one key hash it is what weights and buckets before and after give; else the two sides are taken as
-     * independent, so that from a to b moves the share of a before times the share of b after. O(nodes of both,
-     * multiplied).
-     *
-     * @throws IllegalArgumentException if the movement {@linkplain #isExact is to be had exactly}: use {@link
-     *     #between}; or if that product passes 2^22: count keys instead
-     */
-    public static Movement expected(Placement before, Placement after) {
-        if (isExact(before, after)) {
-            throw new IllegalArgumentException(
-                    "expected movement is for placements that do not divide the same positions"
-                            + " (was " + before.topology().rule().type() + " and "
-                            + after.topology().rule().type()
-                            + " of one key hash): use between, which is exact");
-        }
-        ExactMovement.requireListable(before, after);
-        return new Movement(before, after, Method.EXPECTED, ExpectedMovement.of(before, after), null);
-    }
-
     /** A counter of the user's keys, for any two placements. */
     public static KeyMovement counting(Placement before, Placement after) {
         return new KeyMovement(before, after);
-    }
-
-    /** The movement of counted keys; {@link #counting} makes them. */
-    public static Movement counted(Placement before, Placement after, List<Flow> flows) {
-        return new Movement(before, after, Method.COUNTED, flows, null);
     }
 
     /** The placement before. */
@@ -199,11 +220,8 @@ public final class Movement {
     }
 
     /**
-     * Whether the node of that id neither joined nor left, and nothing else is asked of it than before: its weight and
-     * zone are equal, and so are its points where the rules of both sides leave them to the user, taking {@linkplain
-     * PlacementRule#givenPoints() given points} that no planner {@linkplain PlacementRule#isPlanned() assigns}.
-     * Attributes are compared under one rule only: they tell a rule what it must know, which another asks for otherwise
-     * or not at all.
+     * Whether the node is on both sides with the same weight and zone. Its points must be equal too, if the user names
+     * them on both sides; points of a planner do not count. Its attributes must be equal if the rule is the same.
      */
     public boolean isUnchanged(String id) {
         boolean named = hasPointsOfTheUser(before) && hasPointsOfTheUser(after);
@@ -240,18 +258,15 @@ public final class Movement {
     }
 
     /**
-     * What {@code modulo} over the same nodes and the key hash of after would move: the baseline. Exact while the least
-     * common multiple of the moduli, or the space, is at most 2^24, and where that multiple passes a 2^16th of the
-     * space; between these within that multiple over the size of the space. Empty where the weights are too odd for
-     * modulo to repeat nodes by them ({@link ModuloRule#canPlace}).
+     * What {@code modulo} over the same nodes and the key hash of after would move: the baseline, always
+     * exact. Empty if the common period of the two moduli passes 2^24: count keys then.
      */
     public Optional<Share> modulo() {
         ModuloRule rule = new ModuloRule(after.keyHash());
         if (!rule.canPlace(before.topology()) || !rule.canPlace(after.topology())) {
             return Optional.empty();
         }
-        Share kept = ResiduePairs.kept(rule.place(before.topology()), rule.place(after.topology()));
-        return Optional.of(Share.of(1, 1).minusOrZero(kept));
+        return ExactMovement.moved(rule.place(before.topology()), rule.place(after.topology()));
     }
 
     private static Map<String, Share> idealShares(Topology topology) {
@@ -266,7 +281,7 @@ public final class Movement {
      * modulo and maglev.
      */
     public List<Arc> arcs() {
-        return arcs == null ? List.of() : arcs;
+        return arcs;
     }
 
     /** The arcs whose keys change owner. */
@@ -278,11 +293,18 @@ public final class Movement {
      * What a change does to preference lists of {@code copies} nodes: which copies are created, kept and dropped.
      * O(points of both × the length of a walk).
      *
-     * @throws IllegalArgumentException if the key hashes differ, or copies is not positive
+     * @throws IllegalArgumentException if the key hashes differ, a side has no arcs, or copies is not positive
      */
     public CopyMovement copies(int copies) {
+        if (copies < 1) {
+            throw new IllegalArgumentException("copies must be 1 or more (was " + copies + ")");
+        }
         requireOneHash(before, after);
-        return CopyMovement.of(before, after, copies);
+        if (!haveArcs(before, after)) {
+            throw new IllegalArgumentException("the movement of copies needs arcs on both sides (was "
+                    + types(before, after) + "): name two rings or tables of slots");
+        }
+        return CopySweep.of(before, after, copies);
     }
 
     private static Share sum(List<Flow> flows) {

@@ -44,10 +44,7 @@ class ArchitectureTest {
     private static final String HASH = "dev.clockwise.hash..";
     private static final String PLACEMENT = "dev.clockwise.placement..";
     private static final String MOVEMENT = "dev.clockwise.movement..";
-    private static final String BALANCE = "dev.clockwise.balance..";
     private static final String PLANNER = "dev.clockwise.planner..";
-    private static final String DIFFERENCE = "dev.clockwise.difference..";
-    private static final String DIALECT = "dev.clockwise.dialect..";
     private static final String LOAD = "dev.clockwise.load..";
     private static final String ATOMIC = "java.util.concurrent.atomic";
 
@@ -55,12 +52,12 @@ class ArchitectureTest {
     void theClassesAreThere() {
         assertThat(CORE.size()).isGreaterThan(40);
         assertThat(CORE.stream().map(JavaClass::getPackageName).distinct())
-                .contains(
+                .containsExactlyInAnyOrder(
                         "dev.clockwise",
                         "dev.clockwise.hash",
                         "dev.clockwise.placement",
                         "dev.clockwise.movement",
-                        "dev.clockwise.balance",
+                        "dev.clockwise.planner",
                         "dev.clockwise.load");
     }
 
@@ -74,10 +71,7 @@ class ArchitectureTest {
                                 HASH,
                                 PLACEMENT,
                                 MOVEMENT,
-                                BALANCE,
                                 PLANNER,
-                                DIALECT,
-                                DIFFERENCE,
                                 LOAD)))
                         .or(not(resideInAnyPackage(
                                 "dev.clockwise..",
@@ -102,7 +96,7 @@ class ArchitectureTest {
         noClasses()
                 .that(resideInAPackage(PLANNER))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(MOVEMENT, BALANCE, DIALECT))
+                .dependOnClassesThat(resideInAnyPackage(MOVEMENT))
                 .check(CORE);
         noClasses()
                 .that(not(resideInAPackage(PLANNER)))
@@ -116,22 +110,12 @@ class ArchitectureTest {
         noClasses()
                 .that(resideInAPackage(HASH))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(PLACEMENT, MOVEMENT, BALANCE))
+                .dependOnClassesThat(resideInAnyPackage(PLACEMENT, MOVEMENT))
                 .check(CORE);
         noClasses()
                 .that(resideInAPackage(PLACEMENT))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(MOVEMENT, BALANCE))
-                .check(CORE);
-        noClasses()
-                .that(resideInAPackage(MOVEMENT))
-                .should()
-                .dependOnClassesThat(resideInAPackage(BALANCE))
-                .check(CORE);
-        noClasses()
-                .that(resideInAPackage(BALANCE))
-                .should()
-                .dependOnClassesThat(resideInAPackage(MOVEMENT))
+                .dependOnClassesThat(resideInAnyPackage(MOVEMENT))
                 .check(CORE);
     }
 
@@ -140,7 +124,7 @@ class ArchitectureTest {
         noClasses()
                 .that(resideInAPackage(LOAD))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(MOVEMENT, BALANCE, DIALECT))
+                .dependOnClassesThat(resideInAnyPackage(MOVEMENT))
                 .check(CORE);
         noClasses()
                 .that(not(resideInAPackage(LOAD)))
@@ -237,11 +221,10 @@ class ArchitectureTest {
     void publicTypesAreImmutable() {
         for (JavaClass type : CORE) {
             boolean mutable = type.getSimpleName()
-                    .matches("Builder|BoundedLoad|Key(Balance|Movement|Difference)|Tally|Fields|Utf8|DirectBytes");
+                    .matches("Builder|BoundedLoad|Key(Balance|Movement)|Tally|Fields|Utf8|DirectBytes");
             if (type.getModifiers().contains(JavaModifier.PUBLIC) && !mutable) {
                 assertThat(type.getFields().stream()
                                 .filter(field -> !field.getModifiers().contains(JavaModifier.FINAL))
-                                .filter(field -> !type.getName().endsWith("ArcList"))
                                 .map(field -> field.getFullName()))
                         .as("fields that change")
                         .isEmpty();

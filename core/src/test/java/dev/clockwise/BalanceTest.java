@@ -2,7 +2,6 @@ package dev.clockwise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,7 +82,7 @@ class BalanceTest {
     void methodsAreNamedInLowerCase() {
         assertThat(Method.values())
                 .extracting(Method::toString)
-                .containsExactly("exact", "expected", "sampled", "counted");
+                .containsExactly("exact", "expected", "counted");
     }
 
     /** The native ring at its default: how even it is without any planning. */

@@ -120,16 +120,11 @@ class GoldenMappingTest {
                 return new MaglevRule(PositionHash.of(hash, Space.bits(Math.min(128, 8 * hash.digestBytes()))), 1_009);
             }
         },
-        /** Numbered buckets, of which two or more are holes. */
+        /** A numbered list. */
         JUMP {
             @Override
             PlacementRule with(HashFunction hash) {
-                return new JumpRule(PositionHash.of(hash, Space.bits(Math.min(64, 8 * hash.digestBytes()))), 16);
-            }
-
-            @Override
-            List<Position> points(Space space, int node, int nodes) {
-                return List.of(Position.of(node), Position.of(15 - node));
+                return new JumpRule(PositionHash.of(hash, Space.bits(Math.min(64, 8 * hash.digestBytes()))));
             }
         },
         /** Points in the nodes. */

@@ -118,13 +118,9 @@ class LookupAllocationTest {
         assertNothingAllocated(Placement.of(Topology.of(ModuloRule.NATIVE, NODES)));
     }
 
-    /** Of 60 buckets the last ten are holes. */
     @Test
     void ofJump() {
-        List<Node> nodes = IntStream.range(0, 50)
-                .mapToObj(i -> NODES.get(i).withPoints(List.of(Position.of(i))))
-                .toList();
-        assertNothingAllocated(Placement.of(Topology.of(JumpRule.of(60), nodes)));
+        assertNothingAllocated(Placement.of(Topology.of(JumpRule.NATIVE, NODES)));
     }
 
     @Test

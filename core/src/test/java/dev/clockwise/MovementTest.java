@@ -3,16 +3,12 @@ package dev.clockwise;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.movement.ExactMovement;
-import dev.clockwise.movement.KeyMovement;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
-import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
@@ -114,8 +110,7 @@ class MovementTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.expected(ring, ring.minus("a")))
                     .withMessage(
-                            "expected movement is for placements that do not divide the same positions (was ring and"
-                                    + " ring of one key hash): use between, which is exact");
+                            "the movement between ring and ring is exact, not expected: use Movement.of");
         }
 
         @Test
@@ -150,8 +145,6 @@ class MovementTest {
             assertThat(first.movement().flows()).isEqualTo(whole.movement().flows());
             assertThat(first.balanceBefore().nodes())
                     .isEqualTo(whole.balanceBefore().nodes());
-            assertThat(first.balanceAfter().nodes())
-                    .isEqualTo(whole.balanceAfter().nodes());
         }
 
         @Test
@@ -171,7 +164,6 @@ class MovementTest {
             assertThat(movement.flows()).allMatch(flow -> flow.to().id().equals("d"));
             assertThat(movement.arcs()).isEmpty();
             assertCounted(counting.balanceBefore(), ring);
-            assertCounted(counting.balanceAfter(), after);
         }
 
         private static void assertCounted(Balance balance, Placement placement) {
@@ -183,7 +175,7 @@ class MovementTest {
 
         @Test
         void ofNoKeysIsNothing() {
-            assertThat(Movement.counting(ring, ring).balanceAfter().nodes())
+            assertThat(Movement.counting(ring, ring).balanceBefore().nodes())
                     .hasSize(3)
                     .allMatch(each -> each.share().isZero());
             Movement movement = Movement.counting(ring, ring).movement();
@@ -210,15 +202,13 @@ class MovementTest {
             Placement before = modulo(Node.of("a").withWeight(4_099), Node.of("b"));
             Placement after =
                     modulo(Node.of("a").withWeight(4_099), Node.of("b").withWeight(2));
-            Movement movement = Movement.between(before, after);
+            Movement movement = Movement.of(before, after);
             Share independent = Share.of(4_099, 4_100)
                     .times(Share.of(2, 4_101))
                     .plus(Share.of(1, 4_100).times(Share.of(4_099, 4_101)));
             assertThat(movement.method()).isEqualTo(Method.EXPECTED);
-            assertThat(difference(movement.moved(), independent))
-                    .isLessThan(Share.of(BigInteger.valueOf(4_100 * 4_101), BigInteger.ONE.shiftLeft(64)));
-            assertThat(difference(movement.modulo().orElseThrow(), independent))
-                    .isLessThan(Share.of(BigInteger.valueOf(4_100 * 4_101), BigInteger.ONE.shiftLeft(64)));
+            assertThat(movement.moved()).isEqualTo(independent);
+            assertThat(movement.modulo()).isEmpty();
         }
 
         /** 4,096 and 2^24. */
@@ -251,59 +241,18 @@ class MovementTest {
             assertThat(movement.modulo()).contains(Share.of(moved, 256));
         }
 
-        /** Moduli of 2·10^18 + 1 and 10^6 more, of which nine rounds fit in the space: only the ends of runs move. */
+        /** Only nine rounds of these moduli fit in the space. Hardly a key moves, so a product of shares is wrong. */
         @Test
-        void nearTheSpaceAreExact() {
+        void nearTheSpaceMustBeCounted() {
             Placement before = modulo(
                     Node.of("a").withWeight(1_000_000_000),
                     Node.of("b").withWeight(1_000_000_000),
                     Node.of("c").withWeight("0.000000001"));
-            Movement movement =
-                    Movement.between(before, before.plus(Node.of("d").withWeight("0.001")));
-            assertThat(movement.method()).isEqualTo(Method.EXACT);
-            assertThat(movement.moved().toDouble()).isLessThan(1e-9);
-            assertThat(movement.modulo()).contains(movement.moved());
-            // In round q the runs are q·10^6 apart, and b starts in the rounds from 0 to 8: 36 in all.
-            assertThat(movement.flows().get(0))
-                    .isEqualTo(new Flow(
-                            before.topology().nodes().get(1),
-                            before.topology().nodes().get(0),
-                            Share.of(BigInteger.valueOf(36_000_000), BigInteger.ONE.shiftLeft(64))));
-            assertThat(sharesBefore(movement)).isEqualTo(sharesOf(before));
-        }
-
-        /** What moves away from each node and what stays is what it had. */
-        private static List<Share> sharesBefore(Movement movement) {
-            return movement.before().topology().nodes().stream()
-                    .map(node -> {
-                        Share left = sum(movement.heirs(node.id()));
-                        Share taken = sum(movement.donors(node.id()));
-                        Share is = share(movement.after(), node.id());
-                        return is.plus(left).minusOrZero(taken);
-                    })
-                    .toList();
-        }
-
-        private static Share sum(List<Flow> flows) {
-            return flows.stream().map(Flow::share).reduce(Share.ZERO, Share::plus);
-        }
-
-        private static List<Share> sharesOf(Placement placement) {
-            return placement.topology().nodes().stream()
-                    .map(node -> share(placement, node.id()))
-                    .toList();
-        }
-
-        private static Share share(Placement placement, String id) {
-            return Balance.of(placement).nodes().stream()
-                    .filter(each -> each.node().id().equals(id))
-                    .map(Balance.NodeShare::share)
-                    .findFirst()
-                    .orElseThrow();
-        }
-
-        private static Share difference(Share a, Share b) {
-            return a.minusOrZero(b).plus(b.minusOrZero(a));
+            assertThat(Movement.bestMethod(before, ring)).isEqualTo(Method.COUNTED);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Movement.of(before, before.plus(Node.of("d").withWeight("0.001"))))
+                    .withMessage("the movement between modulo and modulo cannot be computed (their owners do not repeat"
+                            + " within 2^24 positions): count keys instead");
         }
 
         private static Placement modulo(Node... nodes) {
@@ -338,23 +287,22 @@ class MovementTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.expected(sparse, otherHash))
                     .withMessage(MESSAGE);
-            assertThat(ExactMovement.isListable(modulo, sparse)).isFalse();
-            assertThat(ExactMovement.isListable(sparse, modulo)).isFalse();
+            assertThat(Movement.bestMethod(modulo, sparse)).isEqualTo(Method.COUNTED);
+            assertThat(Movement.bestMethod(sparse, modulo)).isEqualTo(Method.COUNTED);
         }
 
         @Test
         void isNothingBetweenRingsOfOneHash() {
             assertThat(Movement.between(sparse, sparse).moved()).isEqualTo(Share.ZERO);
-            assertThat(ExactMovement.isListable(sparse, sparse)).isTrue();
-            assertThat(ExactMovement.isListable(sparse, otherHash)).isFalse();
+            assertThat(Movement.bestMethod(sparse, sparse)).isEqualTo(Method.EXACT);
+            assertThat(Movement.bestMethod(sparse, otherHash)).isEqualTo(Method.COUNTED);
         }
 
         @Test
         void isNothingUpToTheLimit() {
             Placement most = many(ModuloRule.NATIVE, 2_047);
-            assertThat(ExactMovement.isListable(most, most)).isTrue();
-            ExactMovement.requireListable(most, most);
-            assertThatIllegalArgumentException().isThrownBy(() -> ExactMovement.requireListable(most, modulo));
+            assertThat(Movement.bestMethod(most, most)).isEqualTo(Method.EXACT);
+            assertThatIllegalArgumentException().isThrownBy(() -> Movement.of(most, modulo));
         }
     }
 

@@ -2,7 +2,6 @@ package dev.clockwise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Arcs;
 import java.util.Arrays;

@@ -2,12 +2,10 @@ package dev.clockwise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.DigestCut.Order;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.movement.KeyMovement;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RingRule;

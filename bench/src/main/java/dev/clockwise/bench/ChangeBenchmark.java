@@ -1,12 +1,12 @@
 package dev.clockwise.bench;
 
 import dev.clockwise.Balance;
+import dev.clockwise.CopyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.movement.CopyMovement;
 import dev.clockwise.placement.RingRule;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

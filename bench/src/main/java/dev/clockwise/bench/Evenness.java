@@ -1,13 +1,13 @@
 package dev.clockwise.bench;
 
 import dev.clockwise.Balance;
+import dev.clockwise.KeyBalance;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.util.Arrays;
@@ -37,7 +37,6 @@ public final class Evenness {
             "{ type: tokens }",
             "{ type: slot-table }",
             "{ type: slot-table, slots: 65536, hash: xxh3_64 }",
-            "{ type: jump, buckets: 1 }",
             "{ type: modulo }");
 
     private static final int KEYS = 1 << 17;

@@ -2,12 +2,12 @@ package dev.clockwise.bench;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Balance.NodeShare;
+import dev.clockwise.CopyMovement.NodeCopies;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.movement.CopyMovement.NodeCopies;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.planner.TokenPlanner;
 import java.util.Arrays;

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Arc;
 import dev.clockwise.Balance;
+import dev.clockwise.KeyBalance;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.balance.KeyBalance;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
@@ -105,11 +104,11 @@ class CompareCommandTest {
     @Test
     void plannedPlacementsArePlannedAsTheLibraryPlansThem() {
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path("weighted.yaml")));
-        JsonNode shown = placement(json("-t", ExampleFiles.path("weighted.yaml"), "--add", "new=2"), "jump");
+        JsonNode shown = placement(json("-t", ExampleFiles.path("weighted.yaml"), "--add", "new=2"), "tokens");
         assertThat(shown.get("planned").asBoolean()).isTrue();
-        Planner planner = Planner.of(JumpRule.of(1)).orElseThrow();
-        Topology none = Topology.of(JumpRule.of(1), List.of());
-        Topology before = planner.plan(none, topology.withRule(JumpRule.of(1)));
+        Planner planner = Planner.of(RingRule.TOKENS).orElseThrow();
+        Topology none = Topology.of(RingRule.TOKENS, List.of());
+        Topology before = planner.plan(none, topology.withRule(RingRule.TOKENS));
         Topology joined = planner.plan(before, before.plus(Node.of("new").withWeight(2)));
         assertMoves(shown.get("join"), movement(Placement.of(before), Placement.of(joined)));
         assertThat(shown.get("loss").get("maxOverMean").asDouble()).isEqualTo(worstLoss(Placement.of(before)));
@@ -149,22 +148,17 @@ class CompareCommandTest {
         assertThat(again.get("balance").get("maxOverMean").asDouble()).isBetween(1.0, 1.003);
     }
 
-    /** A joiner of half a bucket's weight doubles all buckets, and its keys come with those that move about. */
     @Test
-    void jumpIsNotAdvisedForAJoinerThatItPlacesBadly() {
+    void jumpIsNotAdvisedForAJoinerOfAnotherWeight() {
         JsonNode json = json("--nodes", "shard-0,shard-1,shard-2", "--within", "1.005", "--add", "shard-3=0.5");
-        JsonNode jump = placement(json, "jump").get("join");
-        assertThat(jump.get("needless").get("share").asDouble()).isCloseTo(2.0 / 7, within(1e-12));
         assertThat(json.get("advice").get("placement").asString()).isEqualTo("rendezvous");
-        JsonNode mean = json("--nodes", "a=2,b=3", "--placement", "{ type: jump, buckets: 1 }");
-        assertThat(mean.get("joiner").get("weight").asDouble()).isEqualTo(2.5);
-        assertThat(placement(mean, "jump")
-                        .get("join")
-                        .get("needless")
-                        .get("share")
-                        .asDouble())
-                .isCloseTo(0.16, within(1e-9));
-        assertThat(mean.get("advice").get("keep").asBoolean()).isFalse();
+    }
+
+    @Test
+    void jumpTakesItsJoinerAtTheEndOfTheList() {
+        JsonNode join = placement(json("--nodes", "b,c,d", "--add", "a"), "jump").get("join");
+        assertThat(join.get("share").asDouble()).isEqualTo(0.25);
+        assertThat(join.get("needless").get("share").asDouble()).isZero();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Balance;
+import dev.clockwise.KeyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -13,7 +14,6 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.plan.ModuloCount;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.movement.KeyMovement;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
@@ -184,31 +184,22 @@ class PlanCommandTest {
         assertThat(rule.json().get("needless").get("share").asDouble()).isPositive();
     }
 
-    private static final String JUMP = """
+    private static final String THREE_SLOTS = """
             clockwise: 1
-            placement: { type: jump, buckets: 3 }
+            placement: { type: slot-table, slots: 3, hash: xxh3_64 }
             nodes:
-              - { id: a, buckets: "0" }
-              - { id: b, buckets: "1" }
-              - { id: c, buckets: "2" }
+              - { id: a, slots: "0" }
+              - { id: b, slots: "1" }
+              - { id: c, slots: "2" }
             """;
 
-    /** Of seven buckets four come: one for the joiner, and three whose keys were at their new owner to a third. */
     @Test
-    void whatAPlannerMovesBetweenUnchangedNodesIsWarnedOf() throws IOException {
-        Path jump = Files.writeString(folder.resolve("jump.yaml"), JUMP);
-        CommandRun run = CommandRun.of("plan", "-t", jump.toString(), "--add", "d=0.5", "--json");
+    void jumpWarnsUnlessTheEndOfItsListChanges() {
+        assertThat(CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--add", "a").code()).isZero();
+        assertThat(CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--remove", "b").code()).isZero();
+        CommandRun run = CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--remove", "d");
         assertThat(run.code()).isEqualTo(1);
-        assertThat(run.err())
-                .isEqualTo(
-                        "warning: 28.6 % of keys move between nodes that did not change (expected): jump gives buckets"
-                                + " by a unit of weight, and these weights need another unit: multiples of the unit"
-                                + " before move none\n");
-        assertThat(run.json().get("needless").get("share").asDouble()).isCloseTo(2.0 / 7, within(1e-12));
-        assertThat(run.json().get("moved").get("share").asDouble()).isCloseTo(3.0 / 7, within(1e-12));
-        CommandRun whole = CommandRun.of("plan", "-t", jump.toString(), "--add", "d=2");
-        assertThat(whole.err()).isEmpty();
-        assertThat(whole.code()).isZero();
+        assertThat(run.err()).startsWith("warning: 50.0 % of keys move between nodes that did not change (expected)");
     }
 
     @Test
@@ -239,15 +230,15 @@ class PlanCommandTest {
     /** The map of two documents, which a hand may have made: what moves is told, and that points did it. */
     @Test
     void pointsOfTwoDocumentsThatDifferAreWarnedOf() throws IOException {
-        Path before = Files.writeString(folder.resolve("before.yaml"), JUMP);
-        String swapped = JUMP.replace("id: a, buckets: \"0\"", "id: a, buckets: \"1\"")
-                .replace("id: b, buckets: \"1\"", "id: b, buckets: \"0\"");
+        Path before = Files.writeString(folder.resolve("before.yaml"), THREE_SLOTS);
+        String swapped = THREE_SLOTS.replace("id: a, slots: \"0\"", "id: a, slots: \"1\"")
+                .replace("id: b, slots: \"1\"", "id: b, slots: \"0\"");
         Path after = Files.writeString(folder.resolve("after.yaml"), swapped);
         CommandRun run = CommandRun.of("plan", before.toString(), after.toString());
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
                 .isEqualTo(
-                        "warning: 66.7 % of keys move between nodes that did not change (expected): the buckets that the"
+                        "warning: 66.7 % of keys move between nodes that did not change (exact): the slots that the"
                                 + " documents give them differ\n");
     }
 
@@ -434,7 +425,7 @@ class PlanCommandTest {
 
     /** Placements that keep their map are planned anew, and what is saved can be planned again. */
     @ParameterizedTest
-    @ValueSource(strings = {"tokens", "slot-table", "{ type: jump, buckets: 1 }"})
+    @ValueSource(strings = {"tokens", "slot-table"})
     void plannedPlacementsArePlannedAndSaved(String placement) {
         Path first = folder.resolve("first.yaml");
         CommandRun made = CommandRun.of(

@@ -24,7 +24,7 @@ class TopologyOptionsTest {
                 "modulo",
                 "tokens",
                 "slot-table",
-                "{ type: jump, buckets: 1 }",
+                "jump",
                 "{ type: slots, bits: 10, capacity: 1.02 }"
             })
     void nodesInlineUnderAnyPlacement(String placement) {
@@ -61,8 +61,6 @@ class TopologyOptionsTest {
                 .isEqualTo(
                         "--placement: dialect must be the name of a dialect (was best-of-all): choose one of those that"
                                 + " clockwise dialects lists");
-        assertThat(refusalOf("jump"))
-                .isEqualTo("--placement: a placement of type jump must have the field buckets (it is missing): add it");
         assertThat(CommandRun.of("balance", "--nodes", "a", "--points", "3", "--placement", "ring")
                         .err())
                 .isEqualTo("clockwise balance: --points and --placement both say how nodes are placed: give one, as"

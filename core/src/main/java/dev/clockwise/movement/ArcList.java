@@ -1,6 +1,7 @@
 package dev.clockwise.movement;
 
 import dev.clockwise.Arc;
+import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.placement.Partition;
@@ -14,7 +15,7 @@ import java.util.RandomAccess;
  * primitives (24 bytes an arc) and shown as {@link Arc} objects made on demand. Immutable once built; safe for any
  * thread.
  */
-public final class ArcList extends AbstractList<Arc> implements RandomAccess {
+final class ArcList extends AbstractList<Arc> implements RandomAccess {
 
     private final Partition before;
     private final Partition after;
@@ -82,6 +83,11 @@ public final class ArcList extends AbstractList<Arc> implements RandomAccess {
         return new Position(high[run + 1] - (low[run + 1] == 0 ? 1 : 0), low[run + 1] - 1);
     }
 
+    /** The node of a number; {@link Node#NONE} for the number after the last. */
+    static Node node(Partition partition, int number) {
+        return number == partition.nodes().size() ? Node.NONE : partition.nodes().get(number);
+    }
+
     private Space space() {
         return before.space();
     }
@@ -106,7 +112,7 @@ public final class ArcList extends AbstractList<Arc> implements RandomAccess {
         return new Arc(
                 start(run),
                 to,
-                ExactMovement.node(before, ownersBefore[run]),
-                ExactMovement.node(after, ownersAfter[run]));
+                node(before, ownersBefore[run]),
+                node(after, ownersAfter[run]));
     }
 }

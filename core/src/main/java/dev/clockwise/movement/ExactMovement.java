@@ -1,81 +1,42 @@
 package dev.clockwise.movement;
 
+import dev.clockwise.Arc;
 import dev.clockwise.Flow;
-import dev.clockwise.Method;
-import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
+import dev.clockwise.Share;
 import dev.clockwise.placement.KeyMeasure;
-import dev.clockwise.placement.Ownership;
-import dev.clockwise.placement.Partition;
-import dev.clockwise.placement.Residues;
 import dev.clockwise.placement.Spans;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * The flows between two placements of one key hash, by integer arithmetic over the whole space.
  *
  * @param flows from every owner before to every owner after, those that stay included
- * @param arcs the arcs, where both sides have arcs
- * @param method how the shares were obtained
+ * @param arcs the arcs; empty unless both sides have arcs
  */
-public record ExactMovement(List<Flow> flows, @Nullable ArcList arcs, Method method) {
+public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
 
-    /** The most flows that are listed, and so the most pairs of nodes where each may exchange keys with each. */
-    public static final long MAX_FLOWS = 1 << 22;
-
-    /** Whether both sides own cells of the same positions, of the same keys. */
-    public static boolean isPossible(Placement before, Placement after) {
-        return before.keyHash().equals(after.keyHash())
-                && before.ownership() instanceof Partition
-                && after.ownership() instanceof Partition;
+    /** Whether the owners of two partitions of one key hash repeat after at most 2^24 positions. */
+    public static boolean hasShortPeriod(Placement before, Placement after) {
+        return new PeriodWalk(before, after).isShort();
     }
 
-    /** The movement from {@code before} to {@code after}, for which it must be {@linkplain #isPossible possible}. */
+    /** The share that moves between two partitions of one key hash; empty if their period is too long. */
+    public static Optional<Share> moved(Placement before, Placement after) {
+        return Optional.of(new PeriodWalk(before, after)).filter(PeriodWalk::isShort).map(PeriodWalk::moved);
+    }
+
+    /** The movement between two placements for which {@code Movement.isExact} holds. */
     public static ExactMovement of(Placement before, Placement after) {
-        KeyMeasure measure = KeyMeasure.of(before.keyHash());
-        Ownership from = before.ownership();
-        Ownership to = after.ownership();
-        if (from instanceof Spans arcsBefore && to instanceof Spans arcsAfter) {
-            return between(arcsBefore, arcsAfter, measure);
+        if (before.ownership() instanceof Spans from && after.ownership() instanceof Spans to) {
+            return between(from, to, KeyMeasure.of(before.keyHash()));
         }
-        requireListable(before, after);
-        if (from instanceof Residues residuesBefore && to instanceof Residues residuesAfter) {
-            ResiduePairs residuePairs = new ResiduePairs(residuesBefore, residuesAfter, measure);
-            return new ExactMovement(residuePairs.flows(), null, residuePairs.method());
-        }
-        List<Flow> flows = from instanceof Spans arcs
-                ? ArcResidueFlows.of(arcs, (Residues) to, measure, false)
-                : ArcResidueFlows.of((Spans) to, (Residues) from, measure, true);
-        return new ExactMovement(flows, null, Method.EXACT);
-    }
-
-    /**
-     * Refuses to list flows from every node to every node where that passes a cap.
-     *
-     * @throws IllegalArgumentException if there are more than {@value #MAX_FLOWS} pairs of nodes
-     */
-    public static void requireListable(Placement before, Placement after) {
-        if (pairs(before, after) > MAX_FLOWS) {
-            throw new IllegalArgumentException("a movement in which any node may send keys to any other lists at most "
-                    + MAX_FLOWS + " flows (was " + pairs(before, after) + " pairs of nodes): count keys instead");
-        }
-    }
-
-    /** Whether the movement can be listed: between spans always, else while there are few enough pairs of nodes. */
-    public static boolean isListable(Placement before, Placement after) {
-        boolean spans =
-                isPossible(before, after) && before.ownership() instanceof Spans && after.ownership() instanceof Spans;
-        return spans || pairs(before, after) <= MAX_FLOWS;
-    }
-
-    private static long pairs(Placement before, Placement after) {
-        return (1L + before.topology().nodes().size())
-                * (1L + after.topology().nodes().size());
+        return new ExactMovement(new PeriodWalk(before, after).flows(), List.of());
     }
 
     private static ExactMovement between(Spans before, Spans after, KeyMeasure measure) {
@@ -90,19 +51,7 @@ public record ExactMovement(List<Flow> flows, @Nullable ArcList arcs, Method met
         }
         List<Flow> flows = new ArrayList<>();
         tallies.forEach((pair, tally) -> flows.add(
-                new Flow(node(before, (int) (pair / width)), node(after, (int) (pair % width)), tally.share())));
-        return new ExactMovement(flows, arcs, Method.EXACT);
-    }
-
-    /** How many numbers of owners a partition has: one for each active node, and one for no owner. */
-    static int owners(Partition partition) {
-        return partition.nodes().size() + 1;
-    }
-
-    /** The node of a number, {@link Node#NONE} for the number after the last. */
-    static Node node(Partition partition, int number) {
-        return number == partition.nodes().size()
-                ? Node.NONE
-                : partition.nodes().get(number);
+                new Flow(ArcList.node(before, (int) (pair / width)), ArcList.node(after, (int) (pair % width)), tally.share())));
+        return new ExactMovement(flows, arcs);
     }
 }

@@ -5,19 +5,40 @@ import dev.clockwise.Flow;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
-import dev.clockwise.placement.JumpOdds;
+import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.RankedOdds;
 import dev.clockwise.placement.Ranking;
 import dev.clockwise.placement.RendezvousOdds;
+import dev.clockwise.placement.Residues;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The flows that theory expects between two placements of which no exact account is to be had. */
+/** The flows that theory expects between two placements whose movement cannot be exact. */
 public final class ExpectedMovement {
 
     private ExpectedMovement() {}
+
+    /**
+     * Whether two partitions of one key hash are independent, for all but a thousandth of the positions. At least one
+     * side must take remainders. Whole rounds of remainders are independent of an arc, and of a modulus that shares no
+     * factor. So only the positions after the last whole round can differ.
+     */
+    public static boolean areIndependent(Placement before, Placement after) {
+        BigInteger n = pieces(before);
+        BigInteger m = pieces(after);
+        boolean twoModuli = before.ownership() instanceof Residues && after.ownership() instanceof Residues;
+        BigInteger reached = before.keyHash().space().size().min(before.keyHash().range());
+        return (!twoModuli || n.gcd(m).equals(BigInteger.ONE)) && n.multiply(m).shiftLeft(10).compareTo(reached) <= 0;
+    }
+
+    /** How many remainders or arcs a partition has. */
+    private static BigInteger pieces(Placement placement) {
+        Partition side = (Partition) placement.ownership();
+        return BigInteger.valueOf(side instanceof Residues residues ? residues.modulus() : side.cells());
+    }
 
     /** The flows from every owner before to every owner after, those that stay included or left out. */
     public static List<Flow> of(Placement before, Placement after) {
@@ -36,9 +57,6 @@ public final class ExpectedMovement {
                     ? new RendezvousFlows(from.nodes(), from::weight, to.nodes(), to::weight).flows()
                     : numbered(from.listed(), to.listed());
         }
-        if (before.ownership() instanceof JumpOdds from && after.ownership() instanceof JumpOdds to) {
-            return new JumpFlows(from, to).flows();
-        }
         return independent(before, after);
     }
 
@@ -50,8 +68,8 @@ public final class ExpectedMovement {
     }
 
     /**
-     * Between n and m numbers, of which n is less: a key of one of the n after had it before, and one of the others
-     * came from each of the n with the same odds; and the other way round.
+     * Jump between a shorter and a longer list. A key of a number that both have keeps that number. A key of another
+     * number has each number of the shorter list with the same chance.
      */
     private static List<Flow> numbered(List<Node> before, List<Node> after) {
         List<Flow> flows = new ArrayList<>();

@@ -3,6 +3,7 @@ package dev.clockwise.placement;
 import dev.clockwise.Node;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Jump consistent hashing over nodes that are numbered as they are listed, as Guava's {@code Hashing.consistentHash}
@@ -33,13 +34,19 @@ public record JumpRanking() implements Ranking {
             throw new IllegalArgumentException("jump takes at most " + JumpHash.MAX_BUCKETS + " nodes (was " + nodes
                     + "): divide the topology; nothing was built");
         }
-        return (position, key, offset, length, count) -> {
-            int[] ranked = new int[count];
-            int first = count == 0 ? 0 : JumpHash.bucket(position, nodes);
-            for (int rank = 0; rank < count; rank++) {
-                ranked[rank] = (first + rank) % nodes;
-            }
-            return ranked;
-        };
+        return new Numbered(nodes);
+    }
+
+    private record Numbered(int nodes) implements Ranker {
+        @Override
+        public int first(long position) {
+            return JumpHash.bucket(position, nodes);
+        }
+
+        @Override
+        public int[] rank(long position, byte[] key, int offset, int length, int count) {
+            int first = first(position);
+            return IntStream.range(0, count).map(rank -> (first + rank) % nodes).toArray();
+        }
     }
 }

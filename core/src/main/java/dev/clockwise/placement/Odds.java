@@ -10,16 +10,10 @@ import java.util.List;
  *
  * <p>Immutable and safe for any thread.
  */
-public sealed interface Odds extends Ownership permits RendezvousOdds, JumpOdds, RankedOdds {
+public sealed interface Odds extends Ownership permits RendezvousOdds, RankedOdds {
 
     /** The share that theory gives each of {@link #nodes()}, in their order; they sum to 1 where there are any. */
     List<Share> shares();
-
-    /**
-     * What the shares of all keys that can be hashed may differ from {@link #shares()} by, in all: the error of
-     * arithmetic.
-     */
-    Share error();
 
     /**
      * The number of the owner of a position in a narrow space among {@link #nodes()}, or their number where there are

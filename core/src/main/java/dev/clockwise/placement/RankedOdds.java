@@ -121,14 +121,9 @@ public final class RankedOdds implements Odds {
     }
 
     @Override
-    public Share error() {
-        return Share.ZERO;
-    }
-
-    @Override
     public int ownerNumberAt(long position) {
         requirePositions();
-        return members.count() == 0 ? 0 : rank(position, NO_KEY, 0, 0, 1)[0];
+        return ranker == null ? 0 : numbers[ranker.first(position)];
     }
 
     @Override

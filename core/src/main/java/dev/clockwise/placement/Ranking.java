@@ -54,5 +54,10 @@ public interface Ranking {
          * @param count how many are wanted, at most as many as there are nodes
          */
         int[] rank(long position, byte[] key, int offset, int length, int count);
+
+        /** The number of the best node for a position. */
+        default int first(long position) {
+            return rank(position, new byte[0], 0, 0, 1)[0];
+        }
     }
 }

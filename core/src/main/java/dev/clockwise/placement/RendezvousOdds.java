@@ -21,8 +21,6 @@ import java.util.stream.IntStream;
  */
 public final class RendezvousOdds implements Odds {
 
-    private static final BigInteger CUT = BigInteger.ONE.shiftLeft(Log2.FRACTION_BITS - 1);
-
     private final Space space;
     private final Members members;
     private final Scores scores;
@@ -49,18 +47,6 @@ public final class RendezvousOdds implements Odds {
         return IntStream.range(0, members.count())
                 .mapToObj(node -> Share.of(weight(node), sum))
                 .toList();
-    }
-
-    @Override
-    public Share error() {
-        if (scores.alike()) {
-            return Share.ZERO;
-        }
-        BigInteger least = weight(0);
-        for (int node = 1; node < members.count(); node++) {
-            least = least.min(weight(node));
-        }
-        return Share.of(sumOfWeights(), least.multiply(CUT));
     }
 
     private BigInteger sumOfWeights() {
@@ -90,11 +76,6 @@ public final class RendezvousOdds implements Odds {
     @Override
     public PreferenceList ownersAt(long position, int copies) {
         return scores.list(position, copies);
-    }
-
-    /** The preference list that starts with {@code owner} and goes on with the others by the ranking for a position. */
-    PreferenceList ownersAfter(int owner, long position, int copies) {
-        return scores.list(owner, position, copies);
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.clockwise.planner;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
 import java.util.Optional;
@@ -29,9 +28,6 @@ public interface Planner {
         }
         if (rule instanceof SlotTableRule table) {
             return Optional.of(new SlotPlanner(table));
-        }
-        if (rule instanceof JumpRule) {
-            return Optional.of(JumpPlanner.DEFAULT);
         }
         return rule.form(Topology.of()) instanceof SlotTableRule table
                 ? Optional.of(new NamedPlanner(rule, table, new SlotPlanner(table)))

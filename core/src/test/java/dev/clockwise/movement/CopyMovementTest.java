@@ -3,6 +3,9 @@ package dev.clockwise.movement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.clockwise.CopyMovement;
+import dev.clockwise.CopyMovement.CopyArc;
+import dev.clockwise.CopyMovement.NodeCopies;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -10,8 +13,6 @@ import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
-import dev.clockwise.movement.CopyMovement.CopyArc;
-import dev.clockwise.movement.CopyMovement.NodeCopies;
 import dev.clockwise.movement.SmallWorld.Side;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.Property;
@@ -162,7 +163,7 @@ class CopyMovementTest {
                 .withMessage("copies must be 1 or more (was 0)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Movement.between(ring, modulo).copies(2))
-                .withMessage("copies are worked out between placements whose nodes own spans of positions (was ring and"
+                .withMessage("the movement of copies needs arcs on both sides (was ring and"
                         + " modulo): name two rings or tables of slots");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Movement.expected(ring, other).copies(2))

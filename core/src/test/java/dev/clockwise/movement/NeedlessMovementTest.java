@@ -10,7 +10,6 @@ import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Boundary;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class NeedlessMovementTest {
 
     private static final List<PlacementRule> PLANNED =
-            List.of(RingRule.TOKENS, SlotTableRule.REDIS_CLUSTER, SlotTableRule.ofSlots(1_024), JumpRule.of(1));
+            List.of(RingRule.TOKENS, SlotTableRule.REDIS_CLUSTER, SlotTableRule.ofSlots(1_024));
 
     private static final List<PlacementRule> OTHERS = List.of(
             RingRule.NATIVE,
@@ -67,21 +66,6 @@ class NeedlessMovementTest {
         }
     }
 
-    /** Of seven buckets four come: one for the joiner, and three whose keys were at their new owner to a third. */
-    @Test
-    void jumpThatNeedsAFinerUnitMovesKeysBetweenUnchangedNodes() {
-        Topology before = planned(JumpRule.of(1), List.of(Node.of("a"), Node.of("b"), Node.of("c")));
-        Topology after = planned(before, before.plus(Node.of("d").withWeight("0.5")));
-        Movement movement = movement(before, after);
-        assertThat(((JumpRule) after.rule()).buckets()).isEqualTo(7);
-        assertThat(movement.moved()).isEqualTo(Share.of(3, 7));
-        assertThat(movement.ideal()).isEqualTo(Share.of(1, 7));
-        assertThat(movement.needless()).isEqualTo(Share.of(2, 7));
-        assertThat(movement.needlessFlows()).hasSize(6);
-        assertThat(List.of("a", "b", "c")).allMatch(movement::isUnchanged);
-        assertThat(movement.isUnchanged("d")).isFalse();
-    }
-
     @Test
     void aSlotTableMadeEvenMovesSlotsBetweenUnchangedNodes() {
         Topology before = Topology.of(
@@ -102,7 +86,6 @@ class NeedlessMovementTest {
         assertThat(movement.isUnchanged("c")).isFalse();
     }
 
-    /** Jump where weights stay multiples of the unit, which the weight 1 keeps. */
     @Test
     void plannersMoveNothingNeedlesslyWhereANodeJoinsLeavesOrChanges() {
         Property.check("planners move nothing needlessly", 40, random -> {

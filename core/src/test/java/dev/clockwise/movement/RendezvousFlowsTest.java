@@ -3,6 +3,7 @@ package dev.clockwise.movement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Flow;
+import dev.clockwise.KeyMovement;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.clockwise.Balance;
+import dev.clockwise.CopyMovement.NodeCopies;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.movement.CopyMovement.NodeCopies;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.Property;
 import java.math.BigInteger;

@@ -10,7 +10,6 @@ import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.JumpRanking;
 import dev.clockwise.placement.JumpRule;
-import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.RankedRule;
 import dev.clockwise.placement.Residues;
@@ -34,7 +33,7 @@ import java.util.function.LongFunction;
  * <p>A ring becomes a ring of given points: a point where the owner changes, so as few as there can be. Numbered
  * partitions, and a ring of few positions, become a slot table. A table that positions are looked up in modulo its size
  * becomes a slot table of the same hash, of at least {@value #SLOTS} slots, so that there are enough to divide. Jump
- * over listed nodes becomes jump over their buckets. Where the rule ignores weights, they are 1 afterwards. Preference
+ * over listed nodes becomes the type jump. Where the rule ignores weights, they are 1 afterwards. Preference
  * lists of several copies may change, for what lost a tie is gone.
  */
 public final class Adoption {
@@ -75,7 +74,7 @@ public final class Adoption {
                     : slots(topology, placement.keyHash(), size.intValueExact(), ownership::ownerAt);
         }
         if (topology.rule().form(topology) instanceof RankedRule ranked && ranked.ranking() instanceof JumpRanking) {
-            return buckets(topology, ranked.keyHash());
+            return jump(topology, ranked.keyHash());
         }
         throw new IllegalArgumentException("a placement by " + topology.rule().type()
                 + " has neither points nor slots that could be adopted (its owners are worked out"
@@ -144,14 +143,12 @@ public final class Adoption {
         return modulus * ((SLOTS + modulus - 1) / modulus);
     }
 
-    /** A bucket for each node, as listed. */
-    private static Topology buckets(Topology topology, PositionHash hash) {
-        List<Node> listed = Listing.active(topology);
-        Map<Node, List<Position>> points = new HashMap<>();
-        for (int bucket = 0; bucket < listed.size(); bucket++) {
-            points.put(listed.get(bucket), List.of(Position.of(bucket)));
-        }
-        return adopted(topology, new JumpRule(hash, listed.size()), points);
+    /** The same list under jump. */
+    private static Topology jump(Topology topology, PositionHash hash) {
+        List<Node> nodes = topology.nodes().stream()
+                .map(node -> node.isActive() ? node.withWeight(1) : node)
+                .toList();
+        return Topology.of(new JumpRule(hash), nodes).withReplicas(topology.replicas()).withEpoch(topology.nextEpoch());
     }
 
     /**
@@ -216,8 +213,7 @@ public final class Adoption {
                 || (form instanceof TableRule table
                         && table.fill() instanceof ListFill list
                         && list.repeats() == ListFill.Repeats.ONCE)
-                || (form instanceof TableRule table && table.fill() instanceof SlotCut)
-                || (form instanceof RankedRule ranked && ranked.ranking() instanceof JumpRanking);
+                || (form instanceof TableRule table && table.fill() instanceof SlotCut);
     }
 
     private static Topology adopted(Topology topology, PlacementRule rule, Map<Node, List<Position>> points) {

@@ -7,7 +7,6 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
-import dev.clockwise.movement.ExactMovement;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.Residues;
@@ -46,7 +45,7 @@ public record Difference(Share share, Method method, Optional<Spot> first) {
 
     /** Whether the two can be compared over the whole space. */
     public static boolean isExact(Placement left, Placement right) {
-        return Movement.isExact(left, right) && ExactMovement.isListable(left, right);
+        return Movement.isExact(left, right);
     }
 
     /**

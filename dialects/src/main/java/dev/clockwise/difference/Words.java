@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.KeyedRule;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
@@ -41,7 +40,7 @@ final class Words {
         if (form instanceof SlotsRule || form instanceof SlotTableRule) {
             return "slots";
         }
-        return form instanceof JumpRule ? "jump hashing over buckets" : form.type();
+        return form.type();
     }
 
     /** A hash and which bytes of its digest are used. */

@@ -9,8 +9,8 @@ import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.JumpRule;
+import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.SlotTableRule;
-import dev.clockwise.planner.Planner;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -119,13 +119,13 @@ class AdoptedTablesTest {
             Topology adopted = Adoption.of(guava);
             Placement before = Placement.of(guava);
             Placement after = Placement.of(adopted);
-            assertThat(((JumpRule) adopted.rule()).buckets()).isEqualTo(12);
+            assertThat(adopted.rule()).isInstanceOf(JumpRule.class);
             assertThat(after.keyHash()).isEqualTo(before.keyHash());
             for (int i = 0; i < 20_000; i++) {
                 assertThat(after.owner("key:" + i).id())
                         .isEqualTo(before.owner("key:" + i).id());
             }
-            Topology grown = Planner.of(adopted.rule()).orElseThrow().plan(adopted, adopted.plus(Node.of("joiner")));
+            Topology grown = adopted.plus(Listing.joining(Node.of("joiner"), adopted));
             Placement next = Placement.of(grown);
             for (int i = 0; i < 20_000; i++) {
                 assertThat(next.owner("key:" + i).id())

@@ -1,9 +1,9 @@
 package dev.clockwise.cli.balance;
 
 import dev.clockwise.Balance;
+import dev.clockwise.KeyBalance;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Bars;

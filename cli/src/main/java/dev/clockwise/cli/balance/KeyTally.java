@@ -1,8 +1,8 @@
 package dev.clockwise.cli.balance;
 
 import dev.clockwise.Balance;
+import dev.clockwise.KeyBalance;
 import dev.clockwise.Placement;
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.cli.keys.KeyBatch;
 import dev.clockwise.cli.keys.KeyLines;
 

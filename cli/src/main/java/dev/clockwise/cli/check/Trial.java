@@ -1,11 +1,11 @@
 package dev.clockwise.cli.check;
 
+import dev.clockwise.KeyMovement;
+import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.movement.ExactMovement;
-import dev.clockwise.movement.KeyMovement;
 import dev.clockwise.placement.Odds;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ final class Trial {
     private Trial() {}
 
     static Movement between(Placement before, Placement after) {
-        return ExactMovement.isListable(before, after) ? Movement.of(before, after) : counted(before, after);
+        return Movement.bestMethod(before, after) != Method.COUNTED ? Movement.of(before, after) : counted(before, after);
     }
 
     /**

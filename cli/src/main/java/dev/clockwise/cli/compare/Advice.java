@@ -39,7 +39,7 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
             new Step(
                     (facts, row) -> row.candidate().isPlanned() && facts.isOwnKind(row) && facts.isFit(row),
                     Facts::again),
-            new Step((facts, row) -> facts.isNumbered() && isA(row, "jump") && facts.isFit(row), Facts::numbered),
+            new Step((facts, row) -> facts.isNumbered() && isA(row, "jump"), Facts::numbered),
             new Step((facts, row) -> facts.isFew() && isA(row, RENDEZVOUS) && facts.isFit(row), Facts::drawing),
             new Step((facts, row) -> !row.candidate().isPlanned() && facts.isFit(row), Facts::fitting),
             new Step((facts, row) -> !row.candidate().isPlanned() && facts.isCalm(row), Facts::slightlyNeedless),
@@ -184,11 +184,12 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
             long least = Collections.min(numbers);
             boolean unbroken = Collections.max(numbers) - least == numbers.size() - 1
                     && numbers.stream().distinct().count() == numbers.size();
-            return least <= 1 && unbroken && comparison.scenario().hasEqualWeights();
+            return least <= 1 && unbroken && comparison.scenario().hasEqualWeights()
+                    && comparison.scenario().joiner().scaledWeight() == comparison.scenario().topology().nodes().get(0).scaledWeight();
         }
 
         String numbered(Row row) {
-            return "the nodes are numbered shards of one weight, a bucket each; " + beside(row);
+            return "the nodes are numbered shards of one weight, of which only the last may leave; " + beside(row);
         }
 
         String drawing(Row row) {

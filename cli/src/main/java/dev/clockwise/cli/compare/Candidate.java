@@ -3,7 +3,9 @@ package dev.clockwise.cli.compare;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.Listing;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A placement that may serve a topology.
@@ -54,7 +56,17 @@ public record Candidate(
         List<Node> bare = topology.nodes().stream()
                 .map(node -> node.withPoints(List.of()))
                 .toList();
-        return planning.plan(with(topology, List.of()), with(topology, bare));
+        return planning.plan(with(topology, List.of()), with(topology, numbered(bare)));
+    }
+
+    /** The nodes with their places in the list, if the rule asks for them. */
+    private List<Node> numbered(List<Node> nodes) {
+        if (!rule.attributes().contains(Listing.ORDER)) {
+            return nodes;
+        }
+        return IntStream.range(0, nodes.size())
+                .mapToObj(i -> nodes.get(i).withAttribute(Listing.ORDER, Integer.toString(i)))
+                .toList();
     }
 
     private Topology with(Topology topology, List<Node> nodes) {

@@ -77,7 +77,7 @@ public final class Candidates {
                 SlotTableRule.REDIS_CLUSTER,
                 planner(SlotTableRule.REDIS_CLUSTER),
                 "for clients of Redis Cluster; its slots are in the document"));
-        all.add(planned(JumpRule.of(1), planner(JumpRule.of(1)), "a lost node leaves a hole until it is planned for"));
+        all.add(free(JumpRule.NATIVE, false, "no weights; only the last node of the list may leave"));
         all.add(planned(RingRule.RANGE, new Slices(), "for a set that stays: one neighbour takes all of a lost node"));
         all.add(free(ModuloRule.NATIVE, false, "the baseline: a change moves nearly every key"));
         return all;

@@ -1,8 +1,8 @@
 package dev.clockwise.cli.compare;
 
 import dev.clockwise.Balance;
-import dev.clockwise.balance.KeyBalance;
-import dev.clockwise.movement.KeyMovement;
+import dev.clockwise.KeyBalance;
+import dev.clockwise.KeyMovement;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.Flow;
+import dev.clockwise.KeyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -9,7 +10,6 @@ import dev.clockwise.cli.keys.KeyBatch;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.movement.KeyMovement;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.Balance;
+import dev.clockwise.CopyMovement;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
@@ -10,8 +11,6 @@ import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.movement.CopyMovement;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Spans;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.PublicAddress;
@@ -230,15 +229,8 @@ record Plan(
             return "the key hash changes";
         }
         if (was.isPlanned() && was.type().equals(is.type())) {
-            return isEdit() ? whyPlanned(is) : "the " + pointWord() + " that the documents give them differ";
+            return isEdit() ? "the planner evens what was not even by weight and zone, in whole slots where there are slots" : "the " + pointWord() + " that the documents give them differ";
         }
         return was.equals(is) ? "the rule " + is.type() + " does not keep them in place" : "the rule changes";
-    }
-
-    private static String whyPlanned(PlacementRule rule) {
-        return rule instanceof JumpRule
-                ? "jump gives buckets by a unit of weight, and these weights need another unit: multiples of the unit"
-                        + " before move none"
-                : "the planner evens what was not even by weight and zone, in whole slots where there are slots";
     }
 }

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.plan;
 
+import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.files.FileTarget;
@@ -11,7 +12,6 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.movement.ExactMovement;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.nio.file.Path;
@@ -181,7 +181,7 @@ public final class PlanCommand implements Callable<Integer> {
      * The most exact movement that can be had: exact on one key hash, expected on two, counted where too many flows.
      */
     private static Movement movement(Placement before, Placement after, @Nullable KeyCounts counts) {
-        if (counts != null && !ExactMovement.isListable(before, after)) {
+        if (counts != null && Movement.bestMethod(before, after) == Method.COUNTED) {
             return counts.movement();
         }
         return Movement.of(before, after);

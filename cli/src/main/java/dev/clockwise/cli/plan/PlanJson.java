@@ -2,13 +2,13 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Arc;
 import dev.clockwise.Balance;
+import dev.clockwise.CopyMovement;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.movement.CopyMovement;
 import dev.clockwise.topology.json.Json;
 import java.util.Iterator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.Balance;
+import dev.clockwise.CopyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Share;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.movement.CopyMovement;
 import dev.clockwise.server.page.Frame;
 import dev.clockwise.server.page.PageFiles;
 import dev.clockwise.topology.json.Json;

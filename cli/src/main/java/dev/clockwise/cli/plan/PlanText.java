@@ -1,6 +1,7 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.Arc;
+import dev.clockwise.CopyMovement;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
@@ -11,7 +12,6 @@ import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.movement.CopyMovement;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,12 +13,12 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.placement.WeightCount;
 import dev.clockwise.planner.Planner;
@@ -81,7 +81,7 @@ class EvennessCheckTest {
                 .maxOverMean();
     }
 
-    /** One node has nearly all buckets: the planner would give each as many. */
+    /** One node has nearly all slots: the planner would give each as many. */
     @Test
     void aMapThatIsPlannedIsPlannedAnew() {
         List<Node> nodes = List.of(
@@ -89,7 +89,7 @@ class EvennessCheckTest {
                         .withPoints(
                                 LongStream.range(0, 9).mapToObj(Position::of).toList()),
                 Node.of("b").withPoints(List.of(Position.of(9))));
-        Finding finding = Subjects.of(Placement.of(Topology.of(JumpRule.of(10), nodes)))
+        Finding finding = Subjects.of(Placement.of(Topology.of(SlotTableRule.ofSlots(10), nodes)))
                 .findings(CHECK)
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.UNEVEN_SHARES);

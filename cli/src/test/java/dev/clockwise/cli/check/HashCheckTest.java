@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Balance;
+import dev.clockwise.KeyBalance;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.dialect.Dialects;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Balance;
+import dev.clockwise.KeyBalance;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.balance.KeyBalance;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;

@@ -10,18 +10,15 @@ import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.planner.Planner;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LoadCheckTest {
@@ -215,41 +212,6 @@ class LoadCheckTest {
                         "give node \"C\" less of the space by other points: weights move nothing here, for the document"
                                 + " says who owns what");
         assertThat(LoadProposal.of(subjects.subject()).isChange()).isFalse();
-    }
-
-    private static Subjects jump(int buckets) {
-        List<Node> nodes = new ArrayList<>();
-        for (String id : List.of("a", "b", "c")) {
-            long first = (long) nodes.size() * buckets;
-            nodes.add(Node.of(id)
-                    .withPoints(LongStream.range(first, first + buckets)
-                            .mapToObj(Position::of)
-                            .toList()));
-        }
-        return Subjects.of(Placement.of(Topology.of(JumpRule.of(3 * buckets), nodes)))
-                .load("a=10", "b=13", "c=17");
-    }
-
-    /** One bucket a node cannot follow; finer ones can, and move two thirds of the keys. */
-    @Test
-    void jumpIsToldWhatFinerBucketsMove() {
-        assertThat(LoadProposal.of(jump(1).subject()).isChange()).isFalse();
-        assertThat(remedy(jump(1)))
-                .isEqualTo("no weights of whole buckets come closer; those of finer ones are \"a\" 1.27, \"b\" 0.979,"
-                        + " \"c\" 0.749: they move 66.6 % of keys, where they ask for 9.0 %");
-    }
-
-    /** Ten buckets a node can: 13, 10 and 7 of them move what three buckets are. */
-    @Test
-    void jumpGetsWeightsOfWholeBuckets() {
-        Subjects subjects = jump(10);
-        assertThat(proposed(subjects)).containsExactly("a=1.3", "b=1", "c=0.7");
-        Movement moved =
-                Objects.requireNonNull(LoadProposal.of(subjects.subject()).movement(subjects.subject()));
-        assertThat(moved.moved().toDouble()).isCloseTo(0.1, within(1e-9));
-        assertThat(remedy(subjects)).isEqualTo("set the weights that are proposed below");
-        // A third of a weight is no decimal: three buckets are the least that a weight can tell.
-        assertThat(proposed(jump(3))).containsExactly("a=1", "b=1", "c=1");
     }
 
     @Test

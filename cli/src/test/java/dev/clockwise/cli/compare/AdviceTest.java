@@ -12,16 +12,18 @@ import dev.clockwise.Topology;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.placement.Boundary;
-import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.planner.JumpPlanner;
+import dev.clockwise.planner.Planner;
+import dev.clockwise.planner.TokenPlanner;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Advice follows the figures of its own comparison: a threshold on either side of a figure turns it. */
@@ -196,28 +198,28 @@ class AdviceTest {
     @Test
     void aPlannedPlacementThatIsUnevenIsPlannedAgain() {
         Topology uneven = Topology.of(
-                JumpRule.of(5),
+                SlotTableRule.ofSlots(600),
                 List.of(
-                        Node.of("a").withPoints(List.of(new Position(0, 0), new Position(0, 1))),
-                        Node.of("b").withPoints(List.of(new Position(0, 2))),
-                        Node.of("c").withPoints(List.of(new Position(0, 3)))));
+                        Node.of("a").withPoints(LongStream.range(0, 280).mapToObj(Position::of).toList()),
+                        Node.of("b").withPoints(LongStream.range(280, 440).mapToObj(Position::of).toList()),
+                        Node.of("c").withPoints(LongStream.range(440, 600).mapToObj(Position::of).toList())));
         Comparison comparison = compare(uneven);
         Advice advice = advice(comparison, Thresholds.DEFAULT);
-        assertThat(advice.choice().candidate().name()).isEqualTo("jump replanned");
-        assertThat(advice.reason()).contains("while jump has 1.400", "readers of the document know the kind already");
-        Topology again = JumpPlanner.DEFAULT.plan(uneven, uneven);
+        assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");
+        assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "readers of the document know the kind already");
+        Topology again = Planner.of(uneven.rule()).orElseThrow().plan(uneven, uneven);
         assertThat(advice.choice().placement().topology().nodes()).isEqualTo(again.nodes());
         assertThat(advice.price())
-                .isEqualTo(Movement.expected(Placement.of(uneven), Placement.of(again))
+                .isEqualTo(Movement.between(Placement.of(uneven), Placement.of(again))
                         .moved());
     }
 
     @Test
     void aPlanThatChangesNothingIsNoRowOfItsOwn() {
-        Topology wanted = nodes(JumpRule.of(1), 3);
-        Topology planned = JumpPlanner.DEFAULT.plan(nodes(JumpRule.of(1), 0), wanted);
+        Topology wanted = nodes(RingRule.TOKENS, 3);
+        Topology planned = TokenPlanner.DEFAULT.plan(nodes(RingRule.TOKENS, 0), wanted);
         Comparison comparison = compare(planned);
-        assertThat(comparison.rows().stream().filter(row -> row.type().equals("jump")))
+        assertThat(comparison.rows().stream().filter(row -> row.type().equals("tokens")))
                 .hasSize(1)
                 .allMatch(Row::own);
     }

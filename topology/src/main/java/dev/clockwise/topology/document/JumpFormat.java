@@ -3,9 +3,8 @@ package dev.clockwise.topology.document;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.JumpRule;
 import java.util.List;
-import java.util.Optional;
 
-/** Jump over numbered buckets, which nodes name. */
+/** Jump over a numbered list of nodes. */
 final class JumpFormat implements PlacementFormat<JumpRule> {
 
     @Override
@@ -20,24 +19,17 @@ final class JumpFormat implements PlacementFormat<JumpRule> {
 
     @Override
     public List<String> options() {
-        return OptionReader.withPositionHash("type", "buckets");
-    }
-
-    @Override
-    public Optional<PointField> pointField() {
-        return Optional.of(RangeField.BUCKETS);
+        return OptionReader.withPositionHash("type");
     }
 
     @Override
     public JumpRule read(OptionReader options) {
-        int buckets = (int) options.require("buckets").integer("buckets", 1, JumpRule.MAX_BUCKETS);
         PositionHash keyHash = options.positionHash();
-        return options.check("space", () -> new JumpRule(keyHash, buckets));
+        return options.check("space", () -> new JumpRule(keyHash));
     }
 
     @Override
     public void write(JumpRule jump, OptionWriter options) {
-        options.integer("buckets", jump.buckets());
         options.positionHash(jump.keyHash());
     }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 record RangeField(String name, String placement) implements PointField {
 
     static final RangeField SLOTS = new RangeField("slots", "a placement of type slot-table");
-    static final RangeField BUCKETS = new RangeField("buckets", "a placement of type jump");
 
     /** As many as the largest table has. */
     @Override

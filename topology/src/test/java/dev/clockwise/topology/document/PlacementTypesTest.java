@@ -167,32 +167,21 @@ class PlacementTypesTest {
     }
 
     @Test
-    void bucketsAreKeptAsRanges() {
+    void jumpNumbersItsNodes() {
         String document = """
                 clockwise: 1
                 epoch: 1
-                placement: { type: jump, buckets: 8, hash: crc32 }
+                placement: { type: jump, hash: crc32 }
                 replicas: 1
                 nodes:
-                  - { id: a, buckets: "0-3,7" }
-                  - { id: b, weight: 2.5 }
-                  - { id: c, weight: 0, buckets: "3-4" }
+                  - { id: a, order: 1 }
+                  - { id: b, order: 0 }
                 """;
         Topology topology = Topology.of(
-                new JumpRule(PositionHash.of(HashFunction.CRC32, Space.BITS_64), 8),
-                List.of(
-                        Node.of("a")
-                                .withPoints(LongStream.of(0, 1, 2, 3, 7)
-                                        .mapToObj(Position::of)
-                                        .toList()),
-                        Node.of("b").withWeight("2.5"),
-                        Node.of("c").withWeight(0).withPoints(List.of(Position.of(3), Position.of(4)))));
+                new JumpRule(PositionHash.of(HashFunction.CRC32, Space.BITS_64)),
+                List.of(Node.of("a").withAttribute("order", "1"), Node.of("b").withAttribute("order", "0")));
         assertThat(parse(document)).isEqualTo(topology);
         assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(document);
-        assertThat(parse(document.replace("0-3,7", "7,2-3,0-1"))).isEqualTo(topology);
-        assertThat(TopologyDocument.write(topology, DocumentFormat.JSON))
-                .contains("{ \"type\": \"jump\", \"buckets\": 8, \"hash\": \"crc32\" }")
-                .contains("{ \"id\": \"a\", \"buckets\": \"0-3,7\" },");
     }
 
     @Test

@@ -152,7 +152,7 @@ final class RandomTopology {
                         .boundary(Boundary.AT_OR_BEFORE)
                         .maxPoints(maxPoints())
                         .build();
-            case 7 -> new JumpRule(keyHash(narrowSpace()), 1 + random.nextInt(random.nextBoolean() ? 20 : 1 << 20));
+            case 7 -> new JumpRule(keyHash(narrowSpace()));
             case 8 -> slotTable();
             default -> ring();
         };

@@ -1,12 +1,5 @@
-package dev.clockwise.movement;
+package dev.clockwise;
 
-import dev.clockwise.Balance;
-import dev.clockwise.Flow;
-import dev.clockwise.Method;
-import dev.clockwise.Movement;
-import dev.clockwise.Node;
-import dev.clockwise.Placement;
-import dev.clockwise.Share;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -121,30 +114,16 @@ public final class KeyMovement {
                 flows.add(new Flow(row.from, count.to, Share.of(count.keys, keys)));
             }
         }
-        return Movement.counted(before, after, flows);
+        return new Movement(before, after, Method.COUNTED, flows, List.of());
     }
 
     /** How the keys counted so far are spread before the change. */
     public Balance balanceBefore() {
-        return balance(before, true);
-    }
-
-    /** How the keys counted so far are spread after the change. */
-    public Balance balanceAfter() {
-        return balance(after, false);
-    }
-
-    private Balance balance(Placement placement, boolean isBefore) {
-        Map<String, Long> sums = new HashMap<>();
-        for (Row row : rows.values()) {
-            sums.merge(row.from.id(), row.kept, Long::sum);
-            for (Count count : row.moved.values()) {
-                sums.merge((isBefore ? row.from : count.to).id(), count.keys, Long::sum);
-            }
-        }
-        sums.values().removeIf(sum -> sum == 0);
         Map<String, Share> shares = new HashMap<>();
-        sums.forEach((id, sum) -> shares.put(id, Share.of(sum, keys)));
-        return Balance.of(placement, Method.COUNTED, shares);
+        rows.forEach((id, row) -> {
+            long moved = row.moved.values().stream().mapToLong(count -> count.keys).sum();
+            shares.put(id, Share.of(row.kept + moved, keys));
+        });
+        return Balance.of(before, Method.COUNTED, shares);
     }
 }

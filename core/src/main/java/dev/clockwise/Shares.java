@@ -1,7 +1,5 @@
-package dev.clockwise.balance;
+package dev.clockwise;
 
-import dev.clockwise.Placement;
-import dev.clockwise.Share;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Odds;
 import dev.clockwise.placement.Ownership;
@@ -16,12 +14,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** The share of each node: summed over the cells that it owns, or by the odds. */
-public final class Shares {
+final class Shares {
 
     private Shares() {}
 
     /** The share of each active node, by id. O(cells). */
-    public static Map<String, Share> of(Placement placement) {
+    static Map<String, Share> of(Placement placement) {
         Ownership ownership = placement.ownership();
         List<Share> shares = ownership instanceof Odds odds
                 ? odds.shares()

@@ -1,10 +1,5 @@
-package dev.clockwise.balance;
+package dev.clockwise;
 
-import dev.clockwise.Balance;
-import dev.clockwise.Method;
-import dev.clockwise.Node;
-import dev.clockwise.Placement;
-import dev.clockwise.Share;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;

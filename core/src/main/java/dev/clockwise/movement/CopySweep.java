@@ -1,0 +1,80 @@
+package dev.clockwise.movement;
+
+import dev.clockwise.CopyMovement;
+import dev.clockwise.CopyMovement.CopyArc;
+import dev.clockwise.CopyMovement.NodeCopies;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Position;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.KeyMeasure;
+import dev.clockwise.placement.KeyMeasure.Tally;
+import dev.clockwise.placement.Spans;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Compares the preference lists of two placements, arc by arc. */
+public final class CopySweep {
+
+    private record Sum(Node node, Tally created, Tally kept, Tally dropped) {}
+
+    private final KeyMeasure measure;
+    private final Topology after;
+    private final Map<String, Sum> sums = new HashMap<>();
+    private final List<CopyArc> changed = new ArrayList<>();
+    private boolean lastChanged;
+
+    private CopySweep(Placement after) {
+        this.measure = KeyMeasure.of(after.keyHash());
+        this.after = after.topology();
+    }
+
+    /** The copies that move. Both placements must have arcs, and the same key hash. */
+    public static CopyMovement of(Placement before, Placement after, int copies) {
+        Spans was = (Spans) before.ownership();
+        Spans is = (Spans) after.ownership();
+        CopySweep sweep = new CopySweep(after);
+        ArcSweep.forEach(was, is, (cellBefore, cellAfter, fromHigh, fromLow, toHigh, toLow) -> sweep.add(new CopyArc(
+                new Position(fromHigh, fromLow),
+                new Position(toHigh, toLow),
+                was.owners(cellBefore, copies),
+                is.owners(cellAfter, copies))));
+        List<NodeCopies> nodes = sweep.sums.values().stream()
+                .sorted(Comparator.comparing(sum -> sum.node.id(), Node.ID_ORDER))
+                .map(sum -> new NodeCopies(sum.node, sum.created.share(), sum.kept.share(), sum.dropped.share()))
+                .toList();
+        return new CopyMovement(copies, nodes, List.copyOf(sweep.changed));
+    }
+
+    private void add(CopyArc arc) {
+        List<String> was = arc.before().stream().map(Node::id).toList();
+        List<String> is = arc.after().stream().map(Node::id).toList();
+        for (Node node : arc.before()) {
+            count(arc, is.contains(node.id()) ? sum(node).kept : sum(node).dropped);
+        }
+        for (Node node : arc.after()) {
+            if (!was.contains(node.id())) {
+                count(arc, sum(node).created);
+            }
+        }
+        CopyArc last = lastChanged ? changed.get(changed.size() - 1) : null;
+        lastChanged = !was.equals(is);
+        if (last != null && last.before().equals(arc.before()) && last.after().equals(arc.after())) {
+            changed.set(changed.size() - 1, new CopyArc(last.from(), arc.to(), arc.before(), arc.after()));
+        } else if (lastChanged) {
+            changed.add(arc);
+        }
+    }
+
+    private Sum sum(Node node) {
+        return sums.computeIfAbsent(
+                node.id(), id -> new Sum(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
+    }
+
+    private static void count(CopyArc arc, Tally tally) {
+        tally.add(arc.from().high(), arc.from().low(), arc.to().high(), arc.to().low());
+    }
+}
