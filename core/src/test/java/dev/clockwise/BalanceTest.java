@@ -10,7 +10,7 @@ class BalanceTest {
 
     /** Arcs of 25, 50 and 25 in a space of 100, for weights of 1, 1 and 2. */
     private final Placement quarters = Placement.of(Topology.of(
-            RingRule.builder().space(Space.bits(2)).givenPoints().build(),
+            RingRule.TOKENS.withSpace(Space.bits(2)),
             List.of(
                     Node.of("a").withPoints(List.of(Position.of(0))),
                     Node.of("b").withPoints(List.of(Position.of(2))),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.RingRule;
@@ -30,13 +31,10 @@ class FieldCasesTest {
     private static final List<byte[]> USERS = Keys.users(20_000);
 
     private static RingRule ketama(int pointsPerLabel, int points) {
-        return RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4).littleEndian())
-                .label("{id}-{i}")
-                .pointsPerLabel(pointsPerLabel)
-                .points(points)
-                .build();
+        return RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+                .withLabel("{id}-{i}")
+                .withPointsPerLabel(pointsPerLabel)
+                .withPoints(points);
     }
 
     private static Placement place(PlacementRule rule, String... ids) {

@@ -67,8 +67,8 @@ class FingerprintTest {
                 TOPOLOGY.withRule(RingRule.ofPoints(161)),
                 TOPOLOGY.withRule(ModuloRule.NATIVE),
                 TOPOLOGY.withRule(new ModuloRule(PositionHash.of(HashFunction.MD5, DigestCut.first(8), Space.BITS_64))),
-                TOPOLOGY.withRule(RingRule.builder().hash(HashFunction.XXH64).build()),
-                TOPOLOGY.withRule(RingRule.builder().tag(HashTag.BRACES).build()),
+                TOPOLOGY.withRule(RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64))),
+                TOPOLOGY.withRule(RingRule.NATIVE.withTag(HashTag.BRACES)),
                 TOPOLOGY.withRule(new ModuloRule(PositionHash.NATIVE.withTag(HashTag.BRACES))),
                 TOPOLOGY.withRule(new ModuloRule(PositionHash.NATIVE.withTag(HashTag.parse("[]")))),
                 TOPOLOGY.minus("a"),
@@ -80,7 +80,7 @@ class FingerprintTest {
                 TOPOLOGY.with(a.withPoints(List.of(Position.of(1)))),
                 TOPOLOGY.with(a.withPoints(List.of(Position.of(1), Position.of(2)))),
                 TOPOLOGY.with(a.withPoints(List.of(Position.of(12)))),
-                TOPOLOGY.withRule(RingRule.builder().signed(true).build()),
+                TOPOLOGY.withRule(RingRule.of(PositionHash.NATIVE.withSigned(true))),
                 TOPOLOGY.with(a.withAttribute("order", "0")),
                 TOPOLOGY.with(a.withAttribute("order", "1")),
                 TOPOLOGY.with(a.withAttribute("name", "1")),
@@ -106,7 +106,7 @@ class FingerprintTest {
                 TOPOLOGY.minus("old"),
                 TOPOLOGY.with(Node.of("old").withWeight(0)),
                 TOPOLOGY.with(Node.of("old").withWeight(0).withZone("x")),
-                TOPOLOGY.withRule(RingRule.builder().maxPoints(1_000).build()));
+                TOPOLOGY.withRule(RingRule.NATIVE.withMaxPoints(1_000)));
         assertThat(alike.stream().map(Topology::placementFingerprint).distinct())
                 .hasSize(1);
         assertThat(alike.stream().map(Topology::documentFingerprint)).doesNotHaveDuplicates();

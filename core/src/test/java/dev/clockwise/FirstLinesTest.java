@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
@@ -28,13 +29,10 @@ class FirstLinesTest {
 
     @Test
     void aHomeGrownRing() {
-        PlacementRule homeGrown = RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4))
-                .label("{id}#{i}")
-                .points(100)
-                .boundary(Boundary.STRICTLY_AFTER)
-                .build();
+        PlacementRule homeGrown = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
+                .withLabel("{id}#{i}")
+                .withPoints(100)
+                .withBoundary(Boundary.STRICTLY_AFTER);
         assertThat(homeGrown.type()).isEqualTo("custom-ring");
         assertThat(Placement.of(Topology.of(homeGrown, List.of(Node.of("a"))))
                         .owner("k")

@@ -46,23 +46,17 @@ class GoldenMappingTest {
             @Override
             PlacementRule with(HashFunction hash) {
                 int bytes = Math.min(16, hash.digestBytes());
-                return RingRule.builder()
-                        .space(Space.bits(8 * bytes))
-                        .hash(hash)
-                        .build();
+                return RingRule.of(PositionHash.of(hash, Space.bits(8 * bytes)));
             }
         },
         /** What many write for themselves. */
         HOME_GROWN {
             @Override
             PlacementRule with(HashFunction hash) {
-                return RingRule.builder()
-                        .space(Space.bits(32))
-                        .hash(hash, DigestCut.first(Math.min(4, hash.digestBytes())))
-                        .label("{id}#{i}")
-                        .points(100)
-                        .boundary(Boundary.STRICTLY_AFTER)
-                        .build();
+                return RingRule.of(PositionHash.of(hash, DigestCut.first(Math.min(4, hash.digestBytes())), Space.bits(32)))
+                        .withLabel("{id}#{i}")
+                        .withPoints(100)
+                        .withBoundary(Boundary.STRICTLY_AFTER);
             }
         },
         /** Several points a label, little-endian, the highest id first. */
@@ -70,26 +64,20 @@ class GoldenMappingTest {
             @Override
             PlacementRule with(HashFunction hash) {
                 int bytes = Math.min(4, hash.digestBytes());
-                return RingRule.builder()
-                        .space(Space.bits(32))
-                        .hash(hash, DigestCut.first(bytes).littleEndian())
-                        .label("{id}-{i}")
-                        .pointsPerLabel(Math.min(4, hash.digestBytes() / bytes))
-                        .points(40)
-                        .tie(Tie.HIGHEST_ID)
-                        .build();
+                return RingRule.of(PositionHash.of(hash, DigestCut.first(bytes).littleEndian(), Space.bits(32)))
+                        .withLabel("{id}-{i}")
+                        .withPointsPerLabel(Math.min(4, hash.digestBytes() / bytes))
+                        .withPoints(40)
+                        .withTie(Tie.HIGHEST_ID);
             }
         },
         /** Crowded, and not a power of two. */
         SMALL {
             @Override
             PlacementRule with(HashFunction hash) {
-                return RingRule.builder()
-                        .space(Space.modulus(1_009))
-                        .hash(hash)
-                        .label("{id}{i}")
-                        .points(30)
-                        .build();
+                return RingRule.of(PositionHash.of(hash, Space.modulus(1_009)))
+                        .withLabel("{id}{i}")
+                        .withPoints(30);
             }
         },
         /** A draw a node. */
@@ -131,11 +119,8 @@ class GoldenMappingTest {
         TOKENS {
             @Override
             PlacementRule with(HashFunction hash) {
-                return RingRule.builder()
-                        .space(Space.bits(Math.min(128, 8 * hash.digestBytes())))
-                        .hash(hash)
-                        .givenPoints()
-                        .build();
+                return RingRule.of(PositionHash.of(hash, Space.bits(Math.min(128, 8 * hash.digestBytes()))))
+                        .withGivenPoints();
             }
 
             @Override
@@ -149,12 +134,9 @@ class GoldenMappingTest {
         RANGE {
             @Override
             PlacementRule with(HashFunction hash) {
-                return RingRule.builder()
-                        .space(Space.bits(Math.min(128, 8 * hash.digestBytes())))
-                        .hash(hash)
-                        .givenPoints()
-                        .boundary(Boundary.AT_OR_BEFORE)
-                        .build();
+                return RingRule.of(PositionHash.of(hash, Space.bits(Math.min(128, 8 * hash.digestBytes()))))
+                        .withGivenPoints()
+                        .withBoundary(Boundary.AT_OR_BEFORE);
             }
 
             @Override

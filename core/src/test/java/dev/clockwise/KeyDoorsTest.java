@@ -3,6 +3,7 @@ package dev.clockwise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.hash.Utf8;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.Property;
@@ -21,11 +22,8 @@ class KeyDoorsTest {
             Placement.ring(IntStream.range(0, 40).mapToObj(i -> "n" + i).toArray(String[]::new));
 
     private static final Placement MD5 = Placement.of(Topology.of(
-            RingRule.builder()
-                    .hash(HashFunction.MD5)
-                    .space(Space.bits(128))
-                    .label("{id}-{i}")
-                    .build(),
+            RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
+                    .withLabel("{id}-{i}"),
             RING.topology().nodes()));
 
     @Test

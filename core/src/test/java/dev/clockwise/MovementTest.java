@@ -68,7 +68,7 @@ class MovementTest {
     @Nested
     class DifferentHashes {
         private final Placement other = Placement.of(
-                Topology.of(RingRule.builder().hash(HashFunction.XXH64).build(), List.of(Node.of("a"), Node.of("x"))));
+                Topology.of(RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)), List.of(Node.of("a"), Node.of("x"))));
 
         @Test
         void areNotComparedExactly() {
@@ -268,7 +268,7 @@ class MovementTest {
         private final Placement modulo = many(ModuloRule.NATIVE, 2_048);
         private final Placement sparse = many(RingRule.ofPoints(1), 2_048);
         private final Placement otherHash =
-                many(RingRule.builder().hash(HashFunction.XXH64).points(1).build(), 2_048);
+                many(RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)).withPoints(1), 2_048);
 
         private static Placement many(PlacementRule rule, int nodes) {
             return Placement.of(Topology.of(

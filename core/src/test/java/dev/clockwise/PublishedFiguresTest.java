@@ -23,12 +23,10 @@ class PublishedFiguresTest {
     /**
      * h(s) is the first 4 bytes of MD5(s); a key belongs to the first point after it; points are labelled n0#0, n0#1, …
      */
-    private static RingRule.Builder blogRing() {
-        return RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4))
-                .label("{id}#{i}")
-                .boundary(Boundary.STRICTLY_AFTER);
+    private static RingRule blogRing() {
+        return RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
+                .withLabel("{id}#{i}")
+                .withBoundary(Boundary.STRICTLY_AFTER);
     }
 
     private static Placement nodes(PlacementRule rule, int count) {
@@ -56,7 +54,7 @@ class PublishedFiguresTest {
 
     @Nested
     class OnePointEach {
-        private final Placement ring = nodes(blogRing().points(1).build(), 4);
+        private final Placement ring = nodes(blogRing().withPoints(1), 4);
 
         @Test
         void loads() {
@@ -72,7 +70,7 @@ class PublishedFiguresTest {
 
     @Nested
     class OneHundredPointsEach {
-        private final Placement ring = nodes(blogRing().points(100).build(), 4);
+        private final Placement ring = nodes(blogRing().withPoints(100), 4);
 
         @Test
         void loads() {
@@ -111,7 +109,7 @@ class PublishedFiguresTest {
         private static final long[] KEYS = {7, 30, 50, 83, 99};
 
         private final Placement face = Placement.of(Topology.of(
-                RingRule.builder().space(Space.modulus(100)).givenPoints().build(),
+                RingRule.TOKENS.withSpace(Space.modulus(100)),
                 List.of(at("A", 12), at("B", 45), at("C", 78))));
 
         private static Node at(String id, long point) {
@@ -169,12 +167,9 @@ class PublishedFiguresTest {
     @Nested
     class DoubleWeight {
         private final Placement ring = Placement.of(Topology.of(
-                RingRule.builder()
-                        .space(Space.bits(32))
-                        .hash(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG))
-                        .label("{id}#{i}")
-                        .points(100)
-                        .build(),
+                RingRule.of(PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.bits(32)))
+                        .withLabel("{id}#{i}")
+                        .withPoints(100),
                 List.of(Node.of("n0").withWeight(2), Node.of("n1"), Node.of("n2"))));
 
         @Test

@@ -107,6 +107,11 @@ public final class PositionHash {
         return new PositionHash(function, cut, space, tag, prefix, signed);
     }
 
+    /** This hash modulo the size of another space. */
+    public PositionHash withSpace(Space space) {
+        return new PositionHash(function, cut, space, tag, prefix, false).withSigned(signed);
+    }
+
     /** This hash with a prefix that is hashed before each key, or its part; with none where it is empty. */
     public PositionHash withPrefix(String prefix) {
         return new PositionHash(function, cut, space, tag, prefix, signed);

@@ -19,11 +19,37 @@ import java.util.Map;
  * @param points how many points a unit of weight has, or a node on average, as {@code count} says
  * @param count how weights become numbers of points
  */
-public record LabelledPoints(PositionHash hash, int perLabel, LabelTemplate label, int points, PointCount count)
+record LabelledPoints(PositionHash hash, int perLabel, LabelTemplate label, int points, PointCount count)
         implements PointRule {
 
     /** So many labels are written, then hashed. */
     private static final int LABELS_AHEAD = 16;
+
+    private static final LabelTemplate NATIVE_LABEL = LabelTemplate.parse("{id}{i:le32}");
+
+    LabelledPoints {
+        RingRule.requireCount("points", points);
+        int room = (hash.function().digestBytes() - hash.cut().offset()) / hash.cut().bytes();
+        if (perLabel < 1 || perLabel > room) {
+            throw new IllegalArgumentException("pointsPerLabel must be from 1 to " + room + ", as many cuts of "
+                    + hash.cut().bytes() + " bytes as a digest of " + hash.function() + " has (was " + perLabel + ")");
+        }
+        if (!label.isNumbered() && points > perLabel) {
+            throw new IllegalArgumentException("points must be at most pointsPerLabel (" + perLabel
+                    + ") where the label \"" + label + "\" has no {i}, or a node's points coincide (was " + points + ")");
+        }
+    }
+
+    /** The labels of the native ring under a hash. */
+    static LabelledPoints of(PositionHash hash) {
+        return new LabelledPoints(hash, 1, NATIVE_LABEL, RingRule.DEFAULT_POINTS, WeightCount.PER_WEIGHT);
+    }
+
+    /** These points with the space and the sign of a key hash. */
+    LabelledPoints inSpaceOf(PositionHash keys) {
+        PositionHash moved = PositionHash.of(hash.function(), hash.cut(), keys.space());
+        return new LabelledPoints(moved.withSigned(keys.isSigned()), perLabel, label, points, count);
+    }
 
     /** What fingerprints cover; the usual count is left out, as it was before there were others. */
     @Override

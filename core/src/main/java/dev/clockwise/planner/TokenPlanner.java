@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The planner of rings of given tokens ({@link RingRule.Builder#givenPoints()}, at or after, in a space of 2^64): keeps
+ * The planner of rings of given tokens ({@link RingRule#withGivenPoints()}, at or after, in a space of 2^64): keeps
  * every share within a band around what the weight asks for, with few tokens, and moves the least that the band allows.
  *
  * <p>After a plan every active node's share is from 1 - tolerance to 1 + tolerance of its ideal share (whole positions;

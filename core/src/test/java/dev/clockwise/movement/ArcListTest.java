@@ -11,6 +11,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ArcListTest {
 
     private static final RingRule RULE =
-            RingRule.builder().space(Space.modulus(100)).givenPoints().build();
+            RingRule.TOKENS.withSpace(Space.modulus(100));
 
     private static Node at(String id, long... points) {
         return Node.of(id)
@@ -91,11 +92,8 @@ class ArcListTest {
     /** In a wide space an arc may end where its lower word overflows. */
     @Test
     void endsAtTheBorderOfAWord() {
-        RingRule wide = RingRule.builder()
-                .space(Space.bits(128))
-                .hash(HashFunction.MD5)
-                .givenPoints()
-                .build();
+        RingRule wide = RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
+                .withGivenPoints();
         Placement ring = Placement.of(Topology.of(
                 wide,
                 List.of(

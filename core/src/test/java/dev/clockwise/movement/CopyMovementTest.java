@@ -11,8 +11,10 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
+import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.movement.SmallWorld.Side;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.Property;
@@ -157,7 +159,7 @@ class CopyMovementTest {
         Placement ring = Placement.ring("a", "b");
         Placement modulo = Placement.modulo("a", "b");
         Placement other = Placement.of(
-                Topology.of(RingRule.builder().hash(HashFunction.XXH64).build(), List.of(Node.of("a"))));
+                Topology.of(RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)), List.of(Node.of("a"))));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Movement.between(ring, ring).copies(0))
                 .withMessage("copies must be 1 or more (was 0)");

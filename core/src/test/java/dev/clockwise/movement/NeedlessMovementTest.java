@@ -32,7 +32,7 @@ class NeedlessMovementTest {
     private static final List<PlacementRule> OTHERS = List.of(
             RingRule.NATIVE,
             RingRule.RANGE,
-            RingRule.builder().givenPoints().boundary(Boundary.AT_OR_AFTER).build(),
+            RingRule.TOKENS.withBoundary(Boundary.AT_OR_AFTER),
             RendezvousRule.NATIVE,
             SlotsRule.NATIVE,
             MaglevRule.NATIVE,

@@ -66,13 +66,11 @@ record SmallWorld(int size, int bytes) {
 
     /** A ring of given points over {@code nodes}. */
     Side ring(List<Node> nodes, Boundary boundary, Tie tie) {
-        PlacementRule rule = RingRule.builder()
-                .space(space())
-                .keyHash(HashFunction.MD5, cut())
-                .givenPoints()
-                .boundary(boundary)
-                .tie(tie)
-                .build();
+        PlacementRule rule = RingRule.TOKENS
+                .withSpace(space())
+                .withKeyHash(PositionHash.of(HashFunction.MD5, cut(), space()))
+                .withBoundary(boundary)
+                .withTie(tie);
         ScannedRing.Cut none = new ScannedRing.Cut(bytes -> bytes, 0, 1, false);
         ScannedRing.Sketch sketch = new ScannedRing.Sketch(
                 BigInteger.valueOf(size),

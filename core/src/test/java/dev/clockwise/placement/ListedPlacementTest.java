@@ -12,6 +12,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,13 +32,10 @@ class ListedPlacementTest {
     static Stream<PlacementRule> rules() {
         return Stream.of(
                 RingRule.ofPoints(20),
-                RingRule.ofPoints(20).change().space(Space.modulus(1_000)).build(),
-                RingRule.builder()
-                        .space(Space.bits(128))
-                        .hash(HashFunction.MD5)
-                        .label("{id}-{i}")
-                        .points(20)
-                        .build(),
+                RingRule.ofPoints(20).withSpace(Space.modulus(1_000)),
+                RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
+                        .withLabel("{id}-{i}")
+                        .withPoints(20),
                 SlotsRule.ofBits(8),
                 new MaglevRule(RingRule.NATIVE.keyHash(), 251));
     }

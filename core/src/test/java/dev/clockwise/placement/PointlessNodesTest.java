@@ -50,10 +50,9 @@ class PointlessNodesTest {
     }
 
     private static RingRule rule(Boundary boundary) {
-        return RingRule.builder()
-                .points(10)
-                .count(WeightCount.FLOOR)
-                .boundary(boundary)
-                .build();
+        return RingRule.NATIVE
+                .withPoints(10)
+                .withCount(WeightCount.FLOOR)
+                .withBoundary(boundary);
     }
 }

@@ -9,6 +9,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topologies;
 import dev.clockwise.Topology;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.testkit.Property;
 import java.math.BigInteger;
 import java.util.List;
@@ -105,12 +106,9 @@ class RingOracleTest {
     @Test
     void aPointAtEveryEdgeOfAWideSpace() {
         for (Boundary boundary : Boundary.values()) {
-            RingRule rule = RingRule.builder()
-                    .space(Space.bits(128))
-                    .hash(dev.clockwise.hash.HashFunction.MD5)
-                    .givenPoints()
-                    .boundary(boundary)
-                    .build();
+            RingRule rule = RingRule.of(PositionHash.of(dev.clockwise.hash.HashFunction.MD5, Space.bits(128)))
+                    .withGivenPoints()
+                    .withBoundary(boundary);
             BigInteger half = BigInteger.ONE.shiftLeft(64);
             List<Node> nodes = List.of(
                     Node.of("a").withPoints(List.of(Position.of(0), Position.of(half))),

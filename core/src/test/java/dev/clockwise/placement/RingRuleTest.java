@@ -14,6 +14,7 @@ import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class RingRuleTest {
 
     @Test
     void pointsAndCapLeaveARingNative() {
-        RingRule capped = RingRule.builder().maxPoints(10).build();
+        RingRule capped = RingRule.NATIVE.withMaxPoints(10);
         assertThat(capped.type()).isEqualTo("ring");
         assertThat(RingRule.ofPoints(40).type()).isEqualTo("ring");
         assertThat(capped.canonical()).isEqualTo(RingRule.NATIVE.canonical());
@@ -55,7 +56,7 @@ class RingRuleTest {
         assertThat(RingRule.TOKENS.isNative()).isFalse();
         assertThat(RingRule.NATIVE.isTokens()).isFalse();
         RingRule capped =
-                builder().points(161).label("{id}").givenPoints().maxPoints(10).build();
+                RingRule.NATIVE.withPoints(161).withGivenPoints().withMaxPoints(10);
         assertThat(capped.isTokens()).isTrue();
         assertThat(capped.canonical()).isEqualTo(RingRule.TOKENS.canonical());
         assertThat(capped).isNotEqualTo(RingRule.TOKENS);
@@ -64,13 +65,11 @@ class RingRuleTest {
     @Test
     void anyOtherRingOfGivenPointsIsNoTokens() {
         assertThat(List.of(
-                        builder().givenPoints().space(Space.bits(63)).build(),
-                        builder().givenPoints().hash(HashFunction.XXH64).build(),
-                        builder()
-                                .givenPoints()
-                                .boundary(Boundary.STRICTLY_AFTER)
-                                .build(),
-                        builder().givenPoints().tie(Tie.HIGHEST_ID).build()))
+                        RingRule.TOKENS.withSpace(Space.bits(63)),
+                        RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)).withGivenPoints(),
+                        RingRule.TOKENS
+                                .withBoundary(Boundary.STRICTLY_AFTER),
+                        RingRule.TOKENS.withTie(Tie.HIGHEST_ID)))
                 .allSatisfy(rule -> {
                     assertThat(rule.isTokens()).isFalse();
                     assertThat(rule.type()).isEqualTo("custom-ring");
@@ -86,25 +85,19 @@ class RingRuleTest {
         assertThat(RingRule.RANGE.isTokens()).isFalse();
         assertThat(RingRule.RANGE.isRange()).isTrue();
         assertThat(RingRule.TOKENS.isRange()).isFalse();
-        assertThat(builder()
-                        .givenPoints()
-                        .boundary(Boundary.AT_OR_BEFORE)
-                        .maxPoints(9)
-                        .build()
+        assertThat(RingRule.TOKENS
+                        .withBoundary(Boundary.AT_OR_BEFORE)
+                        .withMaxPoints(9)
                         .isRange())
                 .isTrue();
         assertThat(List.of(
-                        builder().boundary(Boundary.AT_OR_BEFORE).build(),
-                        builder()
-                                .givenPoints()
-                                .boundary(Boundary.AT_OR_BEFORE)
-                                .space(Space.bits(63))
-                                .build(),
-                        builder()
-                                .givenPoints()
-                                .boundary(Boundary.AT_OR_BEFORE)
-                                .tie(Tie.HIGHEST_ID)
-                                .build()))
+                        RingRule.NATIVE.withBoundary(Boundary.AT_OR_BEFORE),
+                        RingRule.TOKENS
+                                .withBoundary(Boundary.AT_OR_BEFORE)
+                                .withSpace(Space.bits(63)),
+                        RingRule.TOKENS
+                                .withBoundary(Boundary.AT_OR_BEFORE)
+                                .withTie(Tie.HIGHEST_ID)))
                 .allSatisfy(rule -> {
                     assertThat(rule.isRange()).isFalse();
                     assertThat(rule.type()).isEqualTo("custom-ring");
@@ -116,11 +109,9 @@ class RingRuleTest {
      */
     @Test
     void aRangeIsSlicedFromEachStartOn() {
-        RingRule rule = builder()
-                .space(Space.modulus(100))
-                .givenPoints()
-                .boundary(Boundary.AT_OR_BEFORE)
-                .build();
+        RingRule rule = RingRule.TOKENS
+                .withSpace(Space.modulus(100))
+                .withBoundary(Boundary.AT_OR_BEFORE);
         Placement slices = Placement.of(Topology.of(
                 rule,
                 List.of(
@@ -140,38 +131,30 @@ class RingRuleTest {
     @Test
     void givenPointsLieInTheSpaceOfTheKeyHash() {
         assertThat(RingRule.TOKENS.givenPoints()).contains(Space.BITS_64);
-        assertThat(builder().space(Space.modulus(100)).givenPoints().build().givenPoints())
+        assertThat(RingRule.TOKENS.withSpace(Space.modulus(100)).givenPoints())
                 .contains(Space.modulus(100));
         assertThat(RingRule.NATIVE.givenPoints()).isEmpty();
         assertThat(ModuloRule.NATIVE.givenPoints()).isEmpty();
     }
 
-    private static RingRule.Builder builder() {
-        return RingRule.builder();
-    }
-
     /** Rules that differ from the native one in a single option each. */
     static Stream<RingRule> changed() {
         return Stream.of(
-                builder().space(Space.bits(63)).build(),
-                builder().hash(HashFunction.XXH64).build(),
-                builder()
-                        .hash(HashFunction.XXH3_64, DigestCut.first(8).littleEndian())
-                        .build(),
-                builder().keyHash(HashFunction.XXH64, DigestCut.first(8)).build(),
-                builder().hash(HashFunction.XXH3_64, DigestCut.first(4)).build(),
-                builder()
-                        .hash(HashFunction.XXH3_64, DigestCut.first(4))
-                        .pointsPerLabel(2)
-                        .build(),
-                builder().tag(HashTag.BRACES).build(),
-                builder().tag(HashTag.parse("[]")).build(),
-                builder().label("{id}{i}").build(),
-                builder().label("{id}{i+1}").build(),
-                builder().space(Space.bits(63)).givenPoints().build(),
-                builder().boundary(Boundary.STRICTLY_AFTER).build(),
-                builder().boundary(Boundary.AT_OR_BEFORE).build(),
-                builder().tie(Tie.HIGHEST_ID).build());
+                RingRule.NATIVE.withSpace(Space.bits(63)),
+                RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)),
+                RingRule.of(PositionHash.of(HashFunction.XXH3_64, DigestCut.first(8).littleEndian(), Space.BITS_64)),
+                RingRule.NATIVE.withKeyHash(PositionHash.of(HashFunction.XXH64, DigestCut.first(8), Space.BITS_64)),
+                RingRule.of(PositionHash.of(HashFunction.XXH3_64, DigestCut.first(4), Space.BITS_64)),
+                RingRule.of(PositionHash.of(HashFunction.XXH3_64, DigestCut.first(4), Space.BITS_64))
+                        .withPointsPerLabel(2),
+                RingRule.NATIVE.withTag(HashTag.BRACES),
+                RingRule.NATIVE.withTag(HashTag.parse("[]")),
+                RingRule.NATIVE.withLabel("{id}{i}"),
+                RingRule.NATIVE.withLabel("{id}{i+1}"),
+                RingRule.TOKENS.withSpace(Space.bits(63)),
+                RingRule.NATIVE.withBoundary(Boundary.STRICTLY_AFTER),
+                RingRule.NATIVE.withBoundary(Boundary.AT_OR_BEFORE),
+                RingRule.NATIVE.withTie(Tie.HIGHEST_ID));
     }
 
     @ParameterizedTest
@@ -194,8 +177,8 @@ class RingRuleTest {
         assertThat(more.points()).isEqualTo(320);
         assertThat(more.hasGivenPoints()).isFalse();
         assertThat(more.keyHash()).isEqualTo(rule.keyHash());
-        assertThat(builder().maxPoints(999).build().withPoints(7))
-                .isEqualTo(builder().maxPoints(999).points(7).build());
+        assertThat(RingRule.NATIVE.withMaxPoints(999).withPoints(7))
+                .isEqualTo(RingRule.NATIVE.withMaxPoints(999).withPoints(7));
     }
 
     @Test
@@ -206,18 +189,15 @@ class RingRuleTest {
 
     @Test
     void optionsAreReadBack() {
-        RingRule rule = RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4).littleEndian())
-                .keyHash(HashFunction.FNV1A_32, DigestCut.first(4))
-                .tag(HashTag.BRACES)
-                .label("{id}-{i}")
-                .pointsPerLabel(4)
-                .points(100)
-                .boundary(Boundary.STRICTLY_AFTER)
-                .tie(Tie.HIGHEST_ID)
-                .maxPoints(5_000)
-                .build();
+        RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+                .withKeyHash(PositionHash.of(HashFunction.FNV1A_32, DigestCut.first(4), Space.bits(32)))
+                .withTag(HashTag.BRACES)
+                .withLabel("{id}-{i}")
+                .withPointsPerLabel(4)
+                .withPoints(100)
+                .withBoundary(Boundary.STRICTLY_AFTER)
+                .withTie(Tie.HIGHEST_ID)
+                .withMaxPoints(5_000);
         assertThat(rule.keyHash().function()).isSameAs(HashFunction.FNV1A_32);
         assertThat(rule.keyHash().tag()).isEqualTo(HashTag.BRACES);
         assertThat(rule.pointHash().function()).isSameAs(HashFunction.MD5);
@@ -238,9 +218,9 @@ class RingRuleTest {
     /** Labels are not used where points are given, so they make no difference there. */
     @Test
     void givenPointsKnowNoLabels() {
-        assertThat(RingRule.builder().label("{id}/{i}").givenPoints().build())
-                .isEqualTo(RingRule.builder().givenPoints().build());
-        assertThat(RingRule.builder().givenPoints().points(7).build().hasGivenPoints())
+        assertThat(RingRule.NATIVE.withLabel("{id}/{i}").withGivenPoints())
+                .isEqualTo(RingRule.TOKENS);
+        assertThat(RingRule.NATIVE.withGivenPoints().withPoints(7).hasGivenPoints())
                 .isFalse();
     }
 
@@ -273,10 +253,9 @@ class RingRuleTest {
             for (int i = 0; i < nodes.length; i++) {
                 nodes[i] = Node.of("n" + i).withWeight(1_000_000_000);
             }
-            RingRule rule = RingRule.builder()
-                    .points(RingRule.LARGEST_MAX_POINTS)
-                    .maxPoints(RingRule.LARGEST_MAX_POINTS)
-                    .build();
+            RingRule rule = RingRule.NATIVE
+                    .withPoints(RingRule.LARGEST_MAX_POINTS)
+                    .withMaxPoints(RingRule.LARGEST_MAX_POINTS);
             assertRefused(
                     Topology.of(rule, List.of(nodes)),
                     "a ring has at most 268435456 points (10737418240000000000 were asked for, about"
@@ -285,12 +264,9 @@ class RingRuleTest {
 
         @Test
         void wideSpacesNeedMoreBytesAPoint() {
-            RingRule rule = RingRule.builder()
-                    .space(Space.bits(128))
-                    .hash(HashFunction.MD5)
-                    .points(3)
-                    .maxPoints(5)
-                    .build();
+            RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
+                    .withPoints(3)
+                    .withMaxPoints(5);
             assertRefused(
                     Topology.of(rule, List.of(Node.of("a"), Node.of("b"))),
                     "a ring has at most 5 points (6 were asked for, about 252" + REMEDY);
@@ -298,7 +274,7 @@ class RingRuleTest {
 
         @Test
         void drainedNodesCountForNothing() {
-            RingRule rule = RingRule.builder().points(4).maxPoints(8).build();
+            RingRule rule = RingRule.NATIVE.withPoints(4).withMaxPoints(8);
             Topology topology = Topology.of(
                     rule, List.of(Node.of("a"), Node.of("b"), Node.of("c").withWeight(0)));
             assertThat(Placement.of(topology).footprint())
@@ -308,7 +284,7 @@ class RingRuleTest {
 
         @Test
         void givenPointsAreCappedToo() {
-            RingRule rule = RingRule.builder().givenPoints().maxPoints(1).build();
+            RingRule rule = RingRule.TOKENS.withMaxPoints(1);
             assertRefused(
                     Topology.of(rule, List.of(Node.of("a").withPoints(List.of(Position.of(1), Position.of(2))))),
                     "a ring has at most 1 points (2 were asked for, about 68" + REMEDY);
@@ -335,7 +311,7 @@ class RingRuleTest {
     @Nested
     class GivenPoints {
         private final RingRule rule =
-                RingRule.builder().space(Space.modulus(100)).givenPoints().build();
+                RingRule.TOKENS.withSpace(Space.modulus(100));
 
         @Test
         void mustBeThere() {
@@ -375,38 +351,36 @@ class RingRuleTest {
 
     @Test
     void refusals() {
-        assertRefused(builder().points(0), "points must be from 1 to 268435456 (was 0)");
-        assertRefused(builder().maxPoints(0), "maxPoints must be from 1 to 268435456 (was 0)");
-        assertRefused(builder().maxPoints((1 << 28) + 1), "maxPoints must be from 1 to 268435456 (was 268435457)");
+        assertRefused(() -> RingRule.NATIVE.withPoints(0), "points must be from 1 to 268435456 (was 0)");
+        assertRefused(() -> RingRule.NATIVE.withMaxPoints(0), "maxPoints must be from 1 to 268435456 (was 0)");
+        assertRefused(() -> RingRule.NATIVE.withMaxPoints((1 << 28) + 1), "maxPoints must be from 1 to 268435456 (was 268435457)");
         assertRefused(
-                builder().pointsPerLabel(2),
+                () -> RingRule.NATIVE.withPointsPerLabel(2),
                 "pointsPerLabel must be from 1 to 1, as many cuts of 8 bytes as a digest of xxh3_64 has (was 2)");
         assertRefused(
-                builder().hash(HashFunction.MD5, DigestCut.first(3)).pointsPerLabel(6),
+                () -> RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(3), Space.BITS_64)).withPointsPerLabel(6),
                 "pointsPerLabel must be from 1 to 5, as many cuts of 3 bytes as a digest of md5 has (was 6)");
         assertRefused(
-                builder().label("{id}"),
+                () -> RingRule.NATIVE.withLabel("{id}"),
                 "points must be at most pointsPerLabel (1) where the label \"{id}\" has no {i}, or a node's points"
                         + " coincide (was 160)");
         assertRefused(
-                builder().hash(HashFunction.CRC32, DigestCut.first(5)),
+                () -> RingRule.of(PositionHash.of(HashFunction.CRC32, DigestCut.first(5), Space.BITS_64)),
                 "digest cut must lie within the 4 bytes of crc32 (was offset 0, bytes 5)");
-        assertThat(builder()
-                        .hash(HashFunction.MD5, DigestCut.first(4))
-                        .label("{id}")
-                        .pointsPerLabel(4)
-                        .points(4)
-                        .build())
+        assertThat(RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.BITS_64))
+                        .withPointsPerLabel(4)
+                        .withPoints(4)
+                        .withLabel("{id}"))
                 .isNotNull();
     }
 
-    private static void assertRefused(RingRule.Builder builder, String message) {
-        assertThatIllegalArgumentException().isThrownBy(builder::build).withMessage(message);
+    private static void assertRefused(Supplier<RingRule> rule, String message) {
+        assertThatIllegalArgumentException().isThrownBy(rule::get).withMessage(message);
     }
 
     @Test
     void labelsWithoutNumbersGiveOnePlaceOnly() {
-        RingRule rule = RingRule.builder().label("{id}").points(1).build();
+        RingRule rule = RingRule.NATIVE.withPoints(1).withLabel("{id}");
         assertThat(Placement.of(Topology.of(rule, List.of(Node.of("a"), Node.of("b"))))
                         .footprint()
                         .points())

@@ -134,7 +134,7 @@ class RingVectorsTest {
                                 .map(point -> position((String) point))
                                 .toList()))
                 .toList();
-        RingRule rule = RingRule.builder().givenPoints().build();
+        RingRule rule = RingRule.TOKENS;
         assertLookups(vector, Placement.of(Topology.of(rule, nodes)));
     }
 

@@ -29,12 +29,10 @@ class SharedPointsTest {
     private static final Set<Boundary> ONE_OWNER_A_POINT = EnumSet.complementOf(EnumSet.of(Boundary.NEAREST));
 
     private static RingRule rule(Boundary boundary, Tie tie) {
-        return RingRule.builder()
-                .space(Space.modulus(100))
-                .givenPoints()
-                .boundary(boundary)
-                .tie(tie)
-                .build();
+        return RingRule.TOKENS
+                .withSpace(Space.modulus(100))
+                .withBoundary(boundary)
+                .withTie(tie);
     }
 
     private static Node node(String id, long... points) {

@@ -89,15 +89,9 @@ public final class Adoption {
     /** A ring with room for these points and as many again, with the usual cap where that has it. */
     private static RingRule ring(PositionHash hash, long points) {
         boolean usual = 2 * points <= RingRule.DEFAULT_MAX_POINTS;
-        return RingRule.builder()
-                .space(hash.space())
-                .keyHash(hash.function(), hash.cut())
-                .tag(hash.tag())
-                .keyPrefix(hash.prefix())
-                .signed(hash.isSigned())
-                .givenPoints()
-                .maxPoints(usual ? RingRule.DEFAULT_MAX_POINTS : RingRule.LARGEST_MAX_POINTS)
-                .build();
+        return RingRule.of(hash)
+                .withGivenPoints()
+                .withMaxPoints(usual ? RingRule.DEFAULT_MAX_POINTS : RingRule.LARGEST_MAX_POINTS);
     }
 
     /** A point at the end of each cell whose next has another owner. */

@@ -3,8 +3,8 @@ package dev.clockwise.dialect;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.dialect.Dialect.Proof;
-import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 
@@ -35,11 +35,7 @@ final class Cassandra {
     }
 
     private static PlacementRule ring(HashFunction hash, int bits, boolean signed) {
-        return RingRule.builder()
-                .space(Space.bits(bits))
-                .hash(hash, DigestCut.whole(hash))
-                .signed(signed)
-                .givenPoints()
-                .build();
+        return RingRule.of(PositionHash.of(hash, Space.bits(bits)).withSigned(signed))
+                .withGivenPoints();
     }
 }

@@ -34,9 +34,8 @@ final class Dubbo {
                     "nodes must be at least " + PER_LABEL + " (was " + nodes + "): raise it");
         }
         return Libmemcached.md5Ring("{server}{i}", KeyHashes.MD5_WORD)
-                .points(nodes / PER_LABEL * PER_LABEL)
-                .count(WeightCount.FIXED)
-                .tie(Tie.LAST_LISTED)
-                .build();
+                .withPoints(nodes / PER_LABEL * PER_LABEL)
+                .withCount(WeightCount.FIXED)
+                .withTie(Tie.LAST_LISTED);
     }
 }

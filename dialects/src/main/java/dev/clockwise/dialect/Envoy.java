@@ -6,7 +6,6 @@ import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
-import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
@@ -83,17 +82,14 @@ final class Envoy {
                         PositionHash.of(points, Space.BITS_64),
                         LABEL,
                         values.number("minimumRingSize"),
-                        most))
-                .build();
+                        most));
     }
 
-    static RingRule.Builder ring(EnvoyPoints points) {
-        return RingRule.builder()
-                .space(Space.BITS_64)
-                .hash(HashFunction.XXH64, DigestCut.whole(HashFunction.XXH64))
-                .pointRule(points)
-                .tie(Tie.FIRST_LISTED)
-                .maxPoints(2 * MAX_RING);
+    static RingRule ring(EnvoyPoints points) {
+        return RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64))
+                .withPointRule(points)
+                .withTie(Tie.FIRST_LISTED)
+                .withMaxPoints(2 * MAX_RING);
     }
 
     private static PlacementRule maglev(Values values) {

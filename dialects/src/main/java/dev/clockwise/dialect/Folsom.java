@@ -6,6 +6,7 @@ import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
+import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
@@ -31,6 +32,6 @@ final class Folsom {
                 Proof.RUN,
                 List.of(),
                 List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                values -> Rings.of(HASH).pointRule(CHAIN).tie(Tie.LAST_LISTED).build()));
+                values -> RingRule.of(HASH).withPointRule(CHAIN).withTie(Tie.LAST_LISTED)));
     }
 }

@@ -7,7 +7,6 @@ import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
 import dev.clockwise.dialect.HaproxyPoints.HashKey;
-import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
@@ -135,14 +134,11 @@ final class Haproxy {
 
     private static PlacementRule ring(Values values, HashKey key) {
         PositionHash keys = keyHash(values, AVALANCHE);
-        return RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.XXH32, DigestCut.whole(HashFunction.XXH32))
-                .keyHash(keys.function(), keys.cut())
-                .pointRule(new HaproxyPoints(key))
-                .boundary(Boundary.NEAREST)
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        return RingRule.of(PositionHash.of(HashFunction.XXH32, Space.bits(32)))
+                .withKeyHash(keys)
+                .withPointRule(new HaproxyPoints(key))
+                .withBoundary(Boundary.NEAREST)
+                .withTie(Tie.FIRST_LISTED);
     }
 
     /** What is not offered. */

@@ -10,6 +10,7 @@ import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
+import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.Tie;
 import java.util.List;
 
@@ -50,11 +51,10 @@ final class Jedis {
 
     private static PlacementRule ring(Values values) {
         PositionHash hash = values.is("hash", "MD5") ? KeyHashes.MD5_WORD : MURMUR;
-        return Rings.of(hash)
-                .tag(values.is("keyTagPattern", "none") ? null : KEY_TAG)
-                .label(LabelTemplate.firstOf("{name}*{i}", "SHARD-{index}-NODE-{i}"))
-                .points(POINTS)
-                .tie(Tie.LAST_LISTED)
-                .build();
+        return RingRule.of(hash)
+                .withTag(values.is("keyTagPattern", "none") ? null : KEY_TAG)
+                .withLabel(LabelTemplate.firstOf("{name}*{i}", "SHARD-{index}-NODE-{i}"))
+                .withPoints(POINTS)
+                .withTie(Tie.LAST_LISTED);
     }
 }

@@ -94,8 +94,7 @@ final class Libmemcached {
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         values -> md5Ring("{server:long}-{i}", KeyHashes.MD5_WORD)
-                                .count(FloatCount.SHARE_MIXED)
-                                .build()));
+                                .withCount(FloatCount.SHARE_MIXED)));
     }
 
     /** The hash of keys where MD5 is the usual one. */
@@ -128,24 +127,23 @@ final class Libmemcached {
     }
 
     private static RingRule light(String label, PositionHash keys, PositionHash points) {
-        return Rings.of(points, keys)
-                .label(label)
-                .points(POINTS)
-                .count(WeightCount.FIXED)
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        return RingRule.of(points).withKeyHash(keys)
+                .withLabel(label)
+                .withPoints(POINTS)
+                .withCount(WeightCount.FIXED)
+                .withTie(Tie.FIRST_LISTED);
     }
 
     static RingRule weighted(String label, PositionHash keys) {
-        return md5Ring(label, keys).count(FloatCount.SHARE_SINGLE).build();
+        return md5Ring(label, keys).withCount(FloatCount.SHARE_SINGLE);
     }
 
     /** A ring of MD5 points, four a label, on average {@value #WEIGHTED_POINTS} a server. */
-    static RingRule.Builder md5Ring(String label, PositionHash keys) {
-        return Rings.of(KeyHashes.MD5_WORD, keys)
-                .pointsPerLabel(4)
-                .label(label)
-                .points(WEIGHTED_POINTS)
-                .tie(Tie.FIRST_LISTED);
+    static RingRule md5Ring(String label, PositionHash keys) {
+        return RingRule.of(KeyHashes.MD5_WORD).withKeyHash(keys)
+                .withPointsPerLabel(4)
+                .withLabel(label)
+                .withPoints(WEIGHTED_POINTS)
+                .withTie(Tie.FIRST_LISTED);
     }
 }

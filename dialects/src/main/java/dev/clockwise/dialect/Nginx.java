@@ -6,8 +6,8 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Proof;
-import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.KeyedRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.TableRule;
@@ -57,12 +57,9 @@ final class Nginx {
 
     /** A ring of chains of CRC-32, with so many points for each unit of weight. */
     static PlacementRule crcChains(int points) {
-        return RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.CRC32, DigestCut.whole(HashFunction.CRC32))
-                .pointRule(new CrcChain(points))
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        return RingRule.of(PositionHash.of(HashFunction.CRC32, Space.bits(32)))
+                .withPointRule(new CrcChain(points))
+                .withTie(Tie.FIRST_LISTED);
     }
 
     private static PlacementRule hash(Topology topology) {

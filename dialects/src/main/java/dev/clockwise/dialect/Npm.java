@@ -70,8 +70,7 @@ final class Npm {
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         values -> Libmemcached.md5Ring("{server:short}-{i}", KeyHashes.MD5_WORD)
-                                .count(FloatCount.SHARE_DOUBLE)
-                                .build()),
+                                .withCount(FloatCount.SHARE_DOUBLE)),
                 new Dialect(
                         "npm-ketama",
                         "ketama 1.0 of npm",
@@ -88,9 +87,8 @@ final class Npm {
                         List.of(Parameter.number("virtualNodes", "points a server", 80)),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         values -> fixed(NODE_HASHRING, values.number("virtualNodes"))
-                                .label("{server}.{i}")
-                                .tie(Tie.FIRST_LISTED)
-                                .build()),
+                                .withLabel("{server}.{i}")
+                                .withTie(Tie.FIRST_LISTED)),
                 new Dialect(
                         "npm-consistent-hashing",
                         "consistent-hashing 0.3 of npm",
@@ -100,9 +98,8 @@ final class Npm {
                         List.of(Parameter.number("replicas", "points a server", 160)),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         values -> fixed(MD5_WHOLE, values.number("replicas"))
-                                .label("{server}:{i}")
-                                .tie(Tie.LAST_LISTED)
-                                .build()),
+                                .withLabel("{server}:{i}")
+                                .withTie(Tie.LAST_LISTED)),
                 new Dialect(
                         "npm-memjs",
                         "memjs 1.3 of npm",
@@ -133,26 +130,24 @@ final class Npm {
 
     private static PlacementRule hashring(Values values) {
         int replicas = values.number("replicas");
-        return Rings.of(values.is("algorithm", "md5") ? KeyHashes.MD5_WORD : SHA1_WORD)
-                .pointsPerLabel(replicas)
-                .label(values.is("defaultPort", "none") ? "{server}-{i}" : "{server:short}-{i}")
-                .points((int) Math.min((long) replicas * values.number("vnodeCount"), RingRule.LARGEST_MAX_POINTS))
-                .count(values.is("vnodes", "own") ? WeightCount.FLOOR : FloatCount.SHARE_DOUBLE)
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        return RingRule.of(values.is("algorithm", "md5") ? KeyHashes.MD5_WORD : SHA1_WORD)
+                .withPointsPerLabel(replicas)
+                .withLabel(values.is("defaultPort", "none") ? "{server}-{i}" : "{server:short}-{i}")
+                .withPoints((int) Math.min((long) replicas * values.number("vnodeCount"), RingRule.LARGEST_MAX_POINTS))
+                .withCount(values.is("vnodes", "own") ? WeightCount.FLOOR : FloatCount.SHARE_DOUBLE)
+                .withTie(Tie.FIRST_LISTED);
     }
 
     private static PlacementRule ketama(Values values) {
         HashFunction function = values.is("hashFn", "md5") ? HashFunction.MD5 : HashFunction.SHA1;
-        return Rings.of(PositionHash.of(function, DigestCut.first(4), WORD).withSigned(true))
-                .label("{server}\0{i+1}")
-                .points(50)
-                .count(FloatCount.PRODUCT_ROUNDED)
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        return RingRule.of(PositionHash.of(function, DigestCut.first(4), WORD).withSigned(true))
+                .withLabel("{server}\0{i+1}")
+                .withPoints(50)
+                .withCount(FloatCount.PRODUCT_ROUNDED)
+                .withTie(Tie.FIRST_LISTED);
     }
 
-    private static RingRule.Builder fixed(PositionHash hash, int points) {
-        return Rings.of(hash).points(points).count(WeightCount.FIXED).boundary(Boundary.AT_OR_BEFORE);
+    private static RingRule fixed(PositionHash hash, int points) {
+        return RingRule.of(hash).withPoints(points).withCount(WeightCount.FIXED).withBoundary(Boundary.AT_OR_BEFORE);
     }
 }

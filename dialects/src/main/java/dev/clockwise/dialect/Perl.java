@@ -9,6 +9,7 @@ import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.PointCount;
+import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.TableRule;
 import dev.clockwise.placement.Tie;
 import java.util.List;
@@ -57,9 +58,8 @@ final class Perl {
             return MODULO;
         }
         int points = values.number("ketamaPoints");
-        return Rings.of(CRC32)
-                .pointRule(new ChainedPoints(CRC32, HOST_AND_PORT, ChainedPoints.Links.AFTER_LABEL, points, COUNT))
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        return RingRule.of(CRC32)
+                .withPointRule(new ChainedPoints(CRC32, HOST_AND_PORT, ChainedPoints.Links.AFTER_LABEL, points, COUNT))
+                .withTie(Tie.FIRST_LISTED);
     }
 }

@@ -58,26 +58,25 @@ final class Php {
             return new TableRule(
                     PositionHash.of(hash.function(), DigestCut.first(2), Space.bits(15)), NonZeroFill.BY_WEIGHT);
         }
-        RingRule ring = Rings.of(hash)
-                .label("{server:long}-{i}")
-                .points(160)
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        RingRule ring = RingRule.of(hash)
+                .withLabel("{server:long}-{i}")
+                .withPoints(160)
+                .withTie(Tie.FIRST_LISTED);
         return new TableRule(hash, new RingBuckets(ring, BUCKETS, 0xffffffffL / BUCKETS));
     }
 
     private static PlacementRule predis(Values values) {
-        RingRule.Builder ring = values.is("distributor", "KetamaRing")
-                ? Rings.of(KeyHashes.MD5_WORD)
-                        .pointsPerLabel(4)
-                        .label("{server}-{i}")
-                        .points(160)
-                        .count(FloatCount.SHARE_NODES_FIRST)
-                : Rings.of(KeyHashes.of(HashFunction.CRC32))
-                        .label("{server}:{i}")
-                        .points(128)
-                        .count(FloatCount.SHARE_ROUNDED)
-                        .boundary(Boundary.AT_OR_BEFORE);
-        return ring.tie(Tie.LAST_LISTED).build();
+        RingRule ring = values.is("distributor", "KetamaRing")
+                ? RingRule.of(KeyHashes.MD5_WORD)
+                        .withPointsPerLabel(4)
+                        .withLabel("{server}-{i}")
+                        .withPoints(160)
+                        .withCount(FloatCount.SHARE_NODES_FIRST)
+                : RingRule.of(KeyHashes.of(HashFunction.CRC32))
+                        .withLabel("{server}:{i}")
+                        .withPoints(128)
+                        .withCount(FloatCount.SHARE_ROUNDED)
+                        .withBoundary(Boundary.AT_OR_BEFORE);
+        return ring.withTie(Tie.LAST_LISTED);
     }
 }

@@ -72,13 +72,12 @@ final class Python {
     }
 
     private static PlacementRule uhashring(Values values) {
-        RingRule.Builder ring = values.is("hashFn", "ketama")
-                ? Rings.of(KeyHashes.MD5_WORD).pointsPerLabel(4).count(WeightCount.SHARE)
-                : Rings.of(MD5_WHOLE);
-        return ring.label("{server}-{i}")
-                .points(160)
-                .boundary(Boundary.STRICTLY_AFTER)
-                .tie(Tie.LAST_LISTED)
-                .build();
+        RingRule ring = values.is("hashFn", "ketama")
+                ? RingRule.of(KeyHashes.MD5_WORD).withPointsPerLabel(4).withCount(WeightCount.SHARE)
+                : RingRule.of(MD5_WHOLE);
+        return ring.withLabel("{server}-{i}")
+                .withPoints(160)
+                .withBoundary(Boundary.STRICTLY_AFTER)
+                .withTie(Tie.LAST_LISTED);
     }
 }

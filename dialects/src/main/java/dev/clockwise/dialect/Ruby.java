@@ -8,6 +8,7 @@ import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.LabelTemplate;
+import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
@@ -33,13 +34,12 @@ final class Ruby {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> Rings.of(SHA1, CRC32)
-                                .label(LabelTemplate.firstOf("{unix}:{i}", "{server:long}:{i}"))
-                                .points(POINTS)
-                                .count(FloatCount.SHARE_PRODUCT_FIRST)
-                                .boundary(Boundary.AT_OR_BEFORE)
-                                .tie(Tie.FIRST_LISTED)
-                                .build()),
+                        values -> RingRule.of(SHA1).withKeyHash(CRC32)
+                                .withLabel(LabelTemplate.firstOf("{unix}:{i}", "{server:long}:{i}"))
+                                .withPoints(POINTS)
+                                .withCount(FloatCount.SHARE_PRODUCT_FIRST)
+                                .withBoundary(Boundary.AT_OR_BEFORE)
+                                .withTie(Tie.FIRST_LISTED)),
                 new Dialect(
                         "redis-rb",
                         "redis-rb 4.8: the HashRing of Redis::Distributed, which first replaces a key that begins with"
@@ -54,12 +54,11 @@ final class Ruby {
                                         "the id of the client; else redis://, the server, and database 0",
                                         false),
                                 Attribute.TIE_ORDER),
-                        values -> Rings.of(CRC32)
-                                .label(LabelTemplate.firstOf("{name}:{i}", "redis://{server}/0:{i}"))
-                                .points(POINTS)
-                                .count(WeightCount.FIXED)
-                                .boundary(Boundary.AT_OR_BEFORE)
-                                .tie(Tie.LAST_LISTED)
-                                .build()));
+                        values -> RingRule.of(CRC32)
+                                .withLabel(LabelTemplate.firstOf("{name}:{i}", "redis://{server}/0:{i}"))
+                                .withPoints(POINTS)
+                                .withCount(WeightCount.FIXED)
+                                .withBoundary(Boundary.AT_OR_BEFORE)
+                                .withTie(Tie.LAST_LISTED)));
     }
 }

@@ -54,13 +54,12 @@ final class Spymemcached {
         PositionHash hash = KeyHashes.get(KeyHashes.SPYMEMCACHED, values.get("hash"));
         String label = values.is("format", "LIBMEMCACHED") ? "{host:short}-{i}" : "{socket:bare}-{i}";
         boolean weighted = values.is("weights", "given");
-        RingRule.Builder ring = weighted || values.is("hash", "KETAMA_HASH")
-                ? Rings.of(KeyHashes.MD5_WORD, hash).pointsPerLabel(4)
-                : Rings.of(hash);
-        return ring.label(label)
-                .points(POINTS)
-                .count(weighted ? FloatCount.SHARE_SINGLE : WeightCount.FIXED)
-                .tie(Tie.LAST_LISTED)
-                .build();
+        RingRule ring = weighted || values.is("hash", "KETAMA_HASH")
+                ? RingRule.of(KeyHashes.MD5_WORD).withKeyHash(hash).withPointsPerLabel(4)
+                : RingRule.of(hash);
+        return ring.withLabel(label)
+                .withPoints(POINTS)
+                .withCount(weighted ? FloatCount.SHARE_SINGLE : WeightCount.FIXED)
+                .withTie(Tie.LAST_LISTED);
     }
 }

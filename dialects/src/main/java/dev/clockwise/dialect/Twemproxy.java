@@ -49,9 +49,8 @@ final class Twemproxy {
 
     private static PlacementRule ketama(Values values) {
         return Libmemcached.md5Ring("{server}-{i}", keyHash(values))
-                .label(LABEL)
-                .count(FloatCount.SHARE_SINGLE)
-                .build();
+                .withLabel(LABEL)
+                .withCount(FloatCount.SHARE_SINGLE);
     }
 
     private static PositionHash keyHash(Values values) {

@@ -7,6 +7,7 @@ import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.RingRule;
@@ -33,14 +34,11 @@ final class Varnish {
     }
 
     private static PlacementRule ring(int replicas) {
-        return RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.SHA256, new DigestCut(28, 4, DigestCut.Order.LITTLE))
-                .label(LabelTemplate.firstOf("{name}{i}", "{id}{i}"))
-                .points(replicas)
-                .count(WeightCount.FLOOR)
-                .boundary(Boundary.AT_OR_AFTER_OR_LAST)
-                .tie(Tie.FIRST_LISTED)
-                .build();
+        return RingRule.of(PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, DigestCut.Order.LITTLE), Space.bits(32)))
+                .withLabel(LabelTemplate.firstOf("{name}{i}", "{id}{i}"))
+                .withPoints(replicas)
+                .withCount(WeightCount.FLOOR)
+                .withBoundary(Boundary.AT_OR_AFTER_OR_LAST)
+                .withTie(Tie.FIRST_LISTED);
     }
 }

@@ -55,12 +55,11 @@ final class Xmemcached {
                                 hash("ONE_AT_A_TIME"),
                                 Parameter.number("points", "points a server", LIBMEMCACHED_POINTS)),
                         List.of(Attribute.SERVER, Attribute.SOCKET, Attribute.TIE_ORDER),
-                        values -> Rings.of(hash(values))
-                                .label("{host:short}-{i}")
-                                .points(values.number("points"))
-                                .count(WeightCount.FIXED)
-                                .tie(Tie.FIRST_LISTED)
-                                .build()),
+                        values -> RingRule.of(hash(values))
+                                .withLabel("{host:short}-{i}")
+                                .withPoints(values.number("points"))
+                                .withCount(WeightCount.FIXED)
+                                .withTie(Tie.FIRST_LISTED)),
                 new Dialect(
                         "xmemcached-array",
                         "xmemcached 2.4: ArrayMemcachedSessionLocator, its default",
@@ -118,11 +117,11 @@ final class Xmemcached {
         PositionHash keys = gwhalin ? KeyHashes.MD5_WORD : hash(values);
         // ELECTION_HASH is the same function, but points are cut in four only for the other name.
         boolean cut = gwhalin || values.is("hash", "KETAMA_HASH");
-        RingRule.Builder ring = Rings.of(keys).pointsPerLabel(cut ? 4 : 1);
+        RingRule ring = RingRule.of(keys).withPointsPerLabel(cut ? 4 : 1);
         String label = gwhalin
                 ? "{host}:{port}-{i}"
                 : values.is("compatibility", "cwNginxUpstreamConsistent") ? "{ip:short}-{i}" : "{socket}-{i}";
-        return ring.label(label).points(POINTS).tie(Tie.BY_POSITION).build();
+        return ring.withLabel(label).withPoints(POINTS).withTie(Tie.BY_POSITION);
     }
 
     private static PositionHash bits16To30(PositionHash hash) {

@@ -267,7 +267,7 @@ final class NodeChanges {
                     RuleParts.sample(left, first) + " (" + from.label() + ")",
                     RuleParts.sample(right, other(first)) + " (" + to.label() + ")",
                     () -> Topology.of(
-                            from.change().label(to.label()).build(),
+                            from.withLabel(to.label()),
                             changed(NodeChanges::spelledAs).nodes()));
         }
     }

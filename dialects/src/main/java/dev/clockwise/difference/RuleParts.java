@@ -59,14 +59,14 @@ final class RuleParts {
                     Aspect.BOUNDARY,
                     from.boundary() + " (" + from.boundary().words() + ")",
                     to.boundary() + " (" + to.boundary().words() + ")",
-                    topology(() -> from.change().boundary(to.boundary()).build()));
+                    topology(() -> from.withBoundary(to.boundary())));
         }
         if (from.tie() != to.tie()) {
             candidates.add(
                     Aspect.TIE,
                     from.tie().toString(),
                     to.tie().toString(),
-                    topology(() -> from.change().tie(to.tie()).build()));
+                    topology(() -> from.withTie(to.tie())));
         }
         if (from.hasLabels() && to.hasLabels()) {
             label(from, to);
@@ -76,26 +76,10 @@ final class RuleParts {
                     Aspect.POINT_RULE,
                     from.pointRule().canonical(),
                     to.pointRule().canonical(),
-                    topology(() -> points(from, to)));
+                    topology(() -> from.withPointRule(to.pointRule())));
         }
         keys(from, to);
         hashes(from, to);
-    }
-
-    private static RingRule points(RingRule from, RingRule to) {
-        RingRule.Builder builder = from.change();
-        PositionHash keys = from.keyHash();
-        return to.hasLabels()
-                ? to.change()
-                        .keyHash(keys.function(), keys.cut())
-                        .tag(keys.tag())
-                        .keyPrefix(keys.prefix())
-                        .signed(keys.isSigned())
-                        .space(keys.space())
-                        .boundary(from.boundary())
-                        .tie(from.tie())
-                        .build()
-                : builder.pointRule(to.pointRule()).build();
     }
 
     private void label(RingRule from, RingRule to) {
@@ -110,7 +94,7 @@ final class RuleParts {
                         Aspect.SPELLING,
                         "labels such as " + before.get() + " (" + from.label() + ")",
                         "labels such as " + after.get() + " (" + to.label() + ")",
-                        topology(() -> from.change().label(to.label()).build()));
+                        topology(() -> from.withLabel(to.label())));
                 return;
             }
         }
@@ -145,7 +129,7 @@ final class RuleParts {
                     ignored ? Aspect.WEIGHTS : Aspect.ROUNDING,
                     ignored ? weights(from) : number(left, from),
                     ignored ? weights(to) : number(right, to),
-                    topology(() -> from.change().count(to.count()).build()));
+                    topology(() -> from.withCount(to.count())));
         }
         int size = from.pointHash().cut().bytes();
         int labelsBefore = from.points() / from.pointsPerLabel();
@@ -155,25 +139,23 @@ final class RuleParts {
                     Aspect.DIGEST_BYTES,
                     from.pointsPerLabel() * size + " bytes of each digest",
                     to.pointsPerLabel() * size + " bytes of each digest",
-                    topology(() -> from.change()
-                            .pointsPerLabel(to.pointsPerLabel())
-                            .points(labelsBefore * to.pointsPerLabel())
-                            .build()));
+                    topology(() -> from
+                            .withPointsPerLabel(to.pointsPerLabel())
+                            .withPoints(labelsBefore * to.pointsPerLabel())));
             candidates.add(
                     Aspect.DIGEST_BYTES,
                     from.pointsPerLabel() + " points of each of " + labelsBefore + " digests",
                     to.pointsPerLabel() + " points of each of " + labelsAfter + " digests",
-                    topology(() -> from.change()
-                            .pointsPerLabel(to.pointsPerLabel())
-                            .points(to.points())
-                            .build()));
+                    topology(() -> from
+                            .withPointsPerLabel(to.pointsPerLabel())
+                            .withPoints(to.points())));
         }
         if (from.points() != to.points()) {
             candidates.add(
                     Aspect.POINTS,
                     from.points() + " points",
                     to.points() + " points",
-                    topology(() -> from.change().points(to.points()).build()));
+                    topology(() -> from.withPoints(to.points())));
         }
     }
 
@@ -199,16 +181,9 @@ final class RuleParts {
                     Aspect.SIGN,
                     before.isSigned() ? "signed numbers" : "unsigned numbers",
                     after.isSigned() ? "signed numbers" : "unsigned numbers",
-                    topology(() -> from.change().signed(after.isSigned()).build()));
+                    topology(() -> from.withKeyHash(before.withSigned(after.isSigned()))));
         }
-        keyParts(
-                before,
-                after,
-                changed -> from.change()
-                        .keyHash(changed.function(), changed.cut())
-                        .tag(changed.tag())
-                        .keyPrefix(changed.prefix())
-                        .build());
+        keyParts(before, after, from::withKeyHash);
     }
 
     private interface Maker {
@@ -255,9 +230,7 @@ final class RuleParts {
                     aspect(before, after, Aspect.POINT_HASH),
                     "points by " + Words.hash(before),
                     "points by " + Words.hash(after),
-                    topology(() -> hashed(from, to)
-                            .keyHash(keys.function(), keys.cut())
-                            .build()));
+                    topology(() -> hashed(from, to)));
         }
         PositionHash keysAfter = to.keyHash();
         if (other && (keys.function() != keysAfter.function() || !keys.cut().equals(keysAfter.cut()))) {
@@ -266,16 +239,15 @@ final class RuleParts {
                     Words.hash(before) + keys(before, keys),
                     Words.hash(after) + keys(after, keysAfter),
                     topology(() -> hashed(from, to)
-                            .keyHash(keysAfter.function(), keysAfter.cut())
-                            .space(keysAfter.space())
-                            .build()));
+                            .withSpace(keysAfter.space())
+                            .withKeyHash(keysAfter.withTag(keys.tag()).withPrefix(keys.prefix()).withSigned(keys.isSigned()))));
         }
         if (!keys.space().equals(keysAfter.space())) {
             candidates.add(
                     Aspect.SPACE,
                     keys.space() + " positions",
                     keysAfter.space() + " positions",
-                    topology(() -> from.change().space(keysAfter.space()).build()));
+                    topology(() -> from.withSpace(keysAfter.space())));
         }
     }
 
@@ -289,14 +261,13 @@ final class RuleParts {
      * The left ring with the hash of points on the right, and as many points of a digest where it has not enough for
      * more.
      */
-    private static RingRule.Builder hashed(RingRule from, RingRule to) {
+    private static RingRule hashed(RingRule from, RingRule to) {
         PositionHash hash = to.pointHash();
         int room = (hash.function().digestBytes() - hash.cut().offset())
                 / hash.cut().bytes();
-        RingRule.Builder builder = from.change().hash(hash.function(), hash.cut());
         return from.pointsPerLabel() <= room
-                ? builder
-                : builder.pointsPerLabel(to.pointsPerLabel()).points(to.points());
+                ? from.withPointHash(hash)
+                : from.withPointRule(to.pointRule()).withLabel(from.label()).withCount(from.count());
     }
 
     private void table(TableRule from, TableRule to) {

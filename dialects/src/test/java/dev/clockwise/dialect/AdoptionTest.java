@@ -91,10 +91,9 @@ class AdoptionTest {
         DialectRule rule = Dialects.named("twemproxy-ketama").orElseThrow().rule();
         Topology small = Topology.of(rule, Node.of("10.0.0.1:11211"), Node.of("10.0.0.2:11211"));
         assertThat(((RingRule) Adoption.of(small).rule()).maxPoints()).isEqualTo(RingRule.DEFAULT_MAX_POINTS);
-        RingRule large = RingRule.builder()
-                .points(400_000)
-                .maxPoints(RingRule.LARGEST_MAX_POINTS)
-                .build();
+        RingRule large = RingRule.NATIVE
+                .withPoints(400_000)
+                .withMaxPoints(RingRule.LARGEST_MAX_POINTS);
         Topology two = Topology.of(large, Node.of("a"), Node.of("b"), Node.of("c"));
         assertThat(((RingRule) Adoption.of(two).rule()).maxPoints()).isEqualTo(RingRule.LARGEST_MAX_POINTS);
     }

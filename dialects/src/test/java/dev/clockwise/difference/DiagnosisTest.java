@@ -49,13 +49,15 @@ class DiagnosisTest {
         return TWELVE.stream().map(change).toList();
     }
 
-    private static RingRule.Builder ketama() {
-        return RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4).littleEndian())
-                .pointsPerLabel(4)
-                .label("{id}-{i}")
-                .points(160);
+    private static RingRule ketama() {
+        return ketama(HashFunction.MD5, DigestCut.first(4).littleEndian());
+    }
+
+    private static RingRule ketama(HashFunction function, DigestCut cut) {
+        return RingRule.of(PositionHash.of(function, cut, Space.bits(32)))
+                .withPointsPerLabel(4)
+                .withLabel("{id}-{i}")
+                .withPoints(160);
     }
 
     private static Topology dialect(String name, Map<String, String> parameters, List<Node> nodes) {
@@ -79,9 +81,9 @@ class DiagnosisTest {
     }
 
     private static void assertCause(
-            RingRule.Builder left, RingRule.Builder right, Aspect aspect, String onLeft, String onRight) {
-        Topology a = Topology.of(left.build(), TWELVE);
-        Topology b = Topology.of(right.build(), TWELVE);
+            RingRule left, RingRule right, Aspect aspect, String onLeft, String onRight) {
+        Topology a = Topology.of(left, TWELVE);
+        Topology b = Topology.of(right, TWELVE);
         Change change = cause(a, b);
         assertThat(change.aspect()).isEqualTo(aspect);
         assertThat(change.name()).isEqualTo(aspect.toString());
@@ -95,7 +97,7 @@ class DiagnosisTest {
     void theBoundary(Boundary boundary) {
         assertCause(
                 ketama(),
-                ketama().boundary(boundary),
+                ketama().withBoundary(boundary),
                 Aspect.BOUNDARY,
                 "at-or-after (the first point at or after it)",
                 boundary + " (" + boundary.words() + ")");
@@ -116,24 +118,24 @@ class DiagnosisTest {
     void digestBytesAndPointCount() {
         assertCause(
                 ketama(),
-                ketama().pointsPerLabel(3).points(120),
+                ketama().withPointsPerLabel(3).withPoints(120),
                 Aspect.DIGEST_BYTES,
                 "16 bytes of each digest",
                 "12 bytes of each digest");
         assertCause(
                 ketama(),
-                ketama().hash(HashFunction.MD5, DigestCut.first(4)),
+                ketama(HashFunction.MD5, DigestCut.first(4)),
                 Aspect.DIGEST_BYTES,
                 "bytes 0 to 3 of md5, little-endian",
                 "bytes 0 to 3 of md5, big-endian");
-        assertCause(ketama(), ketama().points(200), Aspect.POINTS, "160 points", "200 points");
+        assertCause(ketama(), ketama().withPoints(200), Aspect.POINTS, "160 points", "200 points");
     }
 
     @Test
     void theSpellingOfLabels() {
         assertCause(
                 ketama(),
-                ketama().label("{server:short}-{i}"),
+                ketama().withLabel("{server:short}-{i}"),
                 Aspect.SPELLING,
                 "labels such as 10.0.0.10:11211-0 ({id}-{i})",
                 "labels such as 10.0.0.10-0 ({server:short}-{i})");
@@ -141,10 +143,10 @@ class DiagnosisTest {
 
     @Test
     void theSpellingOfIds() {
-        Topology left = Topology.of(ketama().build(), TWELVE);
+        Topology left = Topology.of(ketama(), TWELVE);
         List<Node> bare =
                 each(node -> Node.of(node.id().replace(":11211", "")).withAttribute("order", node.attribute("order")));
-        Change change = cause(left, Topology.of(ketama().build(), bare));
+        Change change = cause(left, Topology.of(ketama(), bare));
         assertThat(change.aspect()).isEqualTo(Aspect.SPELLING);
         assertThat(change.left()).isEqualTo("labels such as 10.0.0.10:11211-0");
         assertThat(change.right()).isEqualTo("labels such as 10.0.0.10-0");
@@ -154,8 +156,8 @@ class DiagnosisTest {
     void floatRounding() {
         List<Node> servers = servers(25);
         Change change = cause(
-                Topology.of(ketama().count(FloatCount.SHARE_SINGLE).build(), servers),
-                Topology.of(ketama().count(FloatCount.SHARE_DOUBLE).build(), servers));
+                Topology.of(ketama().withCount(FloatCount.SHARE_SINGLE), servers),
+                Topology.of(ketama().withCount(FloatCount.SHARE_DOUBLE), servers));
         assertThat(change.aspect()).isEqualTo(Aspect.ROUNDING);
         assertThat(change.left()).isEqualTo("10.0.0.10:11211 with 156 points (share-single)");
         assertThat(change.right()).isEqualTo("10.0.0.10:11211 with 160 points (share-double)");
@@ -163,13 +165,11 @@ class DiagnosisTest {
 
     @Test
     void theTie() {
-        RingRule.Builder rule = RingRule.builder()
-                .space(Space.bits(16))
-                .hash(HashFunction.MD5, DigestCut.first(2))
-                .label("{id}-{i}")
-                .points(160);
-        Topology low = Topology.of(rule.build(), TWELVE);
-        Change change = cause(low, Topology.of(rule.tie(Tie.HIGHEST_ID).build(), TWELVE));
+        RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(2), Space.bits(16)))
+                .withLabel("{id}-{i}")
+                .withPoints(160);
+        Topology low = Topology.of(rule, TWELVE);
+        Change change = cause(low, Topology.of(rule.withTie(Tie.HIGHEST_ID), TWELVE));
         assertThat(change.aspect()).isEqualTo(Aspect.TIE);
         assertThat(change.right()).isEqualTo("highest-id");
     }
@@ -178,12 +178,12 @@ class DiagnosisTest {
     void hashesOfKeysAndOfPoints() {
         assertCause(
                 ketama(),
-                ketama().keyHash(HashFunction.CRC32, DigestCut.whole(HashFunction.CRC32)),
+                ketama().withKeyHash(PositionHash.of(HashFunction.CRC32, Space.bits(32))),
                 Aspect.KEY_HASH,
                 "keys by bytes 0 to 3 of md5, little-endian",
                 "keys by crc32");
-        RingRule.Builder sha1 =
-                ketama().hash(HashFunction.SHA1, DigestCut.first(4).littleEndian());
+        RingRule sha1 =
+                ketama(HashFunction.SHA1, DigestCut.first(4).littleEndian());
         assertCause(
                 ketama(),
                 sha1,
@@ -192,7 +192,7 @@ class DiagnosisTest {
                 "bytes 0 to 3 of sha1, little-endian");
         assertCause(
                 ketama(),
-                sha1.keyHash(HashFunction.MD5, DigestCut.first(4).littleEndian()),
+                sha1.withKeyHash(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32))),
                 Aspect.POINT_HASH,
                 "points by bytes 0 to 3 of md5, little-endian",
                 "points by bytes 0 to 3 of sha1, little-endian");
@@ -200,22 +200,22 @@ class DiagnosisTest {
 
     @Test
     void signednessAndKeyEncoding() {
-        RingRule.Builder unsigned = ketama().keyHash(HashFunction.FNV1A_32, DigestCut.whole(HashFunction.FNV1A_32));
+        RingRule unsigned = ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32, Space.bits(32)));
         assertCause(
                 unsigned,
-                ketama().keyHash(HashFunction.FNV1A_32_SIGNED, DigestCut.whole(HashFunction.FNV1A_32_SIGNED)),
+                ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32_SIGNED, Space.bits(32))),
                 Aspect.SIGN,
                 "keys by fnv1a_32",
                 "keys by fnv1a_32_signed");
         assertCause(
                 unsigned,
-                ketama().keyHash(HashFunction.FNV1A_32_UTF16, DigestCut.whole(HashFunction.FNV1A_32_UTF16)),
+                ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32_UTF16, Space.bits(32))),
                 Aspect.KEY_ENCODING,
                 "keys by fnv1a_32",
                 "keys by fnv1a_32_utf16");
         assertCause(
-                ketama().boundary(Boundary.AT_OR_AFTER_OR_LAST),
-                ketama().boundary(Boundary.AT_OR_AFTER_OR_LAST).signed(true),
+                ketama().withBoundary(Boundary.AT_OR_AFTER_OR_LAST),
+                ketama().withBoundary(Boundary.AT_OR_AFTER_OR_LAST).withKeyHash(ketama().keyHash().withSigned(true)),
                 Aspect.SIGN,
                 "unsigned numbers",
                 "signed numbers");
@@ -223,14 +223,14 @@ class DiagnosisTest {
 
     @Test
     void tagAndPrefixOfKeys() {
-        assertCause(ketama(), ketama().tag(HashTag.BRACES), Aspect.TAG, "whole keys", "the part in {}");
+        assertCause(ketama(), ketama().withTag(HashTag.BRACES), Aspect.TAG, "whole keys", "the part in {}");
         assertCause(
-                ketama().tag(HashTag.BRACES),
-                ketama().tag(HashTag.parse("{} skipped")),
+                ketama().withTag(HashTag.BRACES),
+                ketama().withTag(HashTag.parse("{} skipped")),
                 Aspect.TAG,
                 "the part in {}",
                 "the part in {} skipped");
-        assertCause(ketama(), ketama().keyPrefix("app:"), Aspect.PREFIX, "none", "app:");
+        assertCause(ketama(), ketama().withKeyHash(ketama().keyHash().withPrefix("app:")), Aspect.PREFIX, "none", "app:");
     }
 
     @Test
@@ -287,8 +287,8 @@ class DiagnosisTest {
         Change switched = cause(dialect("libmemcached-ketama"), dialect("libmemcached-ketama", Map.of(), heavy));
         assertThat(switched.aspect()).isEqualTo(Aspect.WEIGHTS);
         Change ignored = cause(
-                Topology.of(ketama().build(), heavy),
-                Topology.of(ketama().count(WeightCount.FIXED).build(), heavy));
+                Topology.of(ketama(), heavy),
+                Topology.of(ketama().withCount(WeightCount.FIXED), heavy));
         assertThat(ignored.aspect()).isEqualTo(Aspect.WEIGHTS);
         assertThat(ignored.right()).isEqualTo("ignored");
         Change table =
@@ -344,7 +344,7 @@ class DiagnosisTest {
 
     @Test
     void pointsThatNodesName() {
-        RingRule rule = ketama().givenPoints().build();
+        RingRule rule = ketama().withGivenPoints();
         Topology left = Topology.of(rule, List.of(at("a", 10), at("b", 40)));
         Topology right = Topology.of(rule, List.of(at("a", 10), at("b", 50)));
         Change change = cause(left, right);
@@ -456,8 +456,8 @@ class DiagnosisTest {
         assertRecorded(even, dialect("pymemcache"), "dialect", "pymemcache");
         assertRecorded(even, dialect("spymemcached-ketama", Map.of("format", "LIBMEMCACHED"), TWELVE), "hash", "md5");
         assertRecorded(
-                Topology.of(ketama().boundary(Boundary.AT_OR_BEFORE).build(), TWELVE),
-                Topology.of(ketama().build(), TWELVE),
+                Topology.of(ketama().withBoundary(Boundary.AT_OR_BEFORE), TWELVE),
+                Topology.of(ketama(), TWELVE),
                 "dialect",
                 "libketama");
     }

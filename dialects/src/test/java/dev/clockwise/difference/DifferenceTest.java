@@ -13,6 +13,7 @@ import dev.clockwise.dialect.FloatCount;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.Tie;
@@ -40,13 +41,11 @@ class DifferenceTest {
     }
 
     /** The ring of the cases: four points of each of 40 digests, little-endian. */
-    private static RingRule.Builder ketama() {
-        return RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4).littleEndian())
-                .pointsPerLabel(4)
-                .label("{id}-{i}")
-                .points(160);
+    private static RingRule ketama() {
+        return RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+                .withPointsPerLabel(4)
+                .withLabel("{id}-{i}")
+                .withPoints(160);
     }
 
     private static double differing(Topology left, Topology right) {
@@ -69,8 +68,8 @@ class DifferenceTest {
 
     @Test
     void twelveOfSixteenDigestBytes() {
-        Topology all = of(ketama().build(), EIGHT);
-        Topology some = of(ketama().pointsPerLabel(3).points(120).build(), EIGHT);
+        Topology all = of(ketama(), EIGHT);
+        Topology some = of(ketama().withPointsPerLabel(3).withPoints(120), EIGHT);
         assertThat(differing(all, some)).isBetween(0.2175, 0.2185);
         Cause cause = cause(all, some);
         assertThat(cause.change().aspect()).isEqualTo(Aspect.DIGEST_BYTES);
@@ -84,8 +83,8 @@ class DifferenceTest {
     @Test
     void singlePrecision() {
         List<Node> servers = servers(25, "10.0.0.%d:11211");
-        Topology single = of(ketama().count(FloatCount.SHARE_SINGLE).build(), servers);
-        Topology twice = of(ketama().count(FloatCount.SHARE_DOUBLE).build(), servers);
+        Topology single = of(ketama().withCount(FloatCount.SHARE_SINGLE), servers);
+        Topology twice = of(ketama().withCount(FloatCount.SHARE_DOUBLE), servers);
         assertThat(Placement.of(single).footprint().points()).isEqualTo(25 * 156);
         assertThat(Placement.of(twice).footprint().points()).isEqualTo(25 * 160);
         assertThat(differing(single, twice)).isBetween(0.015, 0.03);
@@ -96,8 +95,8 @@ class DifferenceTest {
 
     @Test
     void theSpellingOfAPort() {
-        Topology with = of(ketama().label("{server:long}-{i}").build(), EIGHT);
-        Topology without = of(ketama().build(), servers(8, "10.0.0.%d"));
+        Topology with = of(ketama().withLabel("{server:long}-{i}"), EIGHT);
+        Topology without = of(ketama(), servers(8, "10.0.0.%d"));
         assertThat(differing(with, without)).isBetween(0.8655, 0.8665);
         Cause cause = cause(with, without);
         assertThat(cause.change().aspect()).isEqualTo(Aspect.SPELLING);
@@ -106,7 +105,7 @@ class DifferenceTest {
 
     @Test
     void aServerNamedInTwoWaysIsOne() {
-        NodeMatch match = NodeMatch.with(of(ketama().build(), EIGHT));
+        NodeMatch match = NodeMatch.with(of(ketama(), EIGHT));
         assertThat(match.idOf(Node.of("10.0.0.3"))).contains("10.0.0.3:11211");
         assertThat(match.idOf(Node.of("c").withAddress("redis://10.0.0.3:11211")))
                 .contains("10.0.0.3:11211");
@@ -119,13 +118,11 @@ class DifferenceTest {
 
     @Test
     void theExactShareAndTheFirstPosition() {
-        RingRule rule = RingRule.builder()
-                .space(Space.modulus(100))
-                .keyHash(HashFunction.MD5, DigestCut.first(8))
-                .givenPoints()
-                .build();
+        RingRule rule = RingRule.TOKENS
+                .withSpace(Space.modulus(100))
+                .withKeyHash(PositionHash.of(HashFunction.MD5, DigestCut.first(8), Space.modulus(100)));
         Topology left = of(rule, List.of(at("a", 10), at("b", 40)));
-        Topology right = of(rule.change().boundary(Boundary.STRICTLY_AFTER).build(), left.nodes());
+        Topology right = of(rule.withBoundary(Boundary.STRICTLY_AFTER), left.nodes());
         Difference difference = Difference.between(Placement.of(left), Placement.of(right));
         assertThat(difference.share().toDouble()).isCloseTo(0.02, org.assertj.core.data.Offset.offset(1e-9));
         Difference.Spot first = difference.first().orElseThrow();
@@ -141,21 +138,18 @@ class DifferenceTest {
 
     @Test
     void aTie() {
-        RingRule rule = RingRule.builder()
-                .space(Space.bits(8))
-                .hash(HashFunction.MD5, DigestCut.first(1))
-                .label("{id}-{i}")
-                .points(20)
-                .build();
+        RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.bits(8)))
+                .withLabel("{id}-{i}")
+                .withPoints(20);
         Topology low = of(rule, EIGHT);
-        Topology high = of(rule.change().tie(Tie.HIGHEST_ID).build(), EIGHT);
+        Topology high = of(rule.withTie(Tie.HIGHEST_ID), EIGHT);
         assertThat(cause(low, high).change().aspect()).isEqualTo(Aspect.TIE);
     }
 
     /** A change of one part of a ring is explained in full, if it moves any key. */
     @Test
     void everySingleChangeIsFound() {
-        Topology left = of(ketama().build(), servers(6, "10.0.0.%d:11311"));
+        Topology left = of(ketama(), servers(6, "10.0.0.%d:11311"));
         for (RingRule rule : singleChanges()) {
             Diagnosis diagnosis = Diagnosis.of(left, of(rule, left.nodes()));
             boolean alike = diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
@@ -165,14 +159,14 @@ class DifferenceTest {
 
     private static List<RingRule> singleChanges() {
         List<RingRule> rules = new ArrayList<>();
-        Stream.of(Boundary.values()).forEach(each -> rules.add(ketama().boundary(each).build()));
-        Stream.of(Tie.values()).forEach(each -> rules.add(ketama().tie(each).build()));
-        Stream.of(FloatCount.values()).forEach(each -> rules.add(ketama().count(each).build()));
-        Stream.of(40, 100, 1024).forEach(each -> rules.add(ketama().points(each).build()));
+        Stream.of(Boundary.values()).forEach(each -> rules.add(ketama().withBoundary(each)));
+        Stream.of(Tie.values()).forEach(each -> rules.add(ketama().withTie(each)));
+        Stream.of(FloatCount.values()).forEach(each -> rules.add(ketama().withCount(each)));
+        Stream.of(40, 100, 1024).forEach(each -> rules.add(ketama().withPoints(each)));
         Stream.of("{socket}-{i}", "{host:short}-{i}", "{id}{i}", "{id}#{i}")
-                .forEach(each -> rules.add(ketama().label(each).build()));
+                .forEach(each -> rules.add(ketama().withLabel(each)));
         for (HashFunction function : HashFunction.values()) {
-            rules.add(ketama().keyHash(function, DigestCut.whole(function)).build());
+            rules.add(ketama().withKeyHash(PositionHash.of(function, Space.bits(32))));
         }
         return rules;
     }

@@ -60,7 +60,7 @@ class JavaClientTest {
             named.add(TestFleet.node(id, TestFleet.port(node)));
         }
         Path file = folder.resolve("topology.yaml");
-        Topology topology = Topology.of(RingRule.builder().tag(HashTag.BRACES).build(), named);
+        Topology topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), named);
         Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
         source = FileTopologySource.open(file);
         router = Router.connect(source);
@@ -219,7 +219,7 @@ class JavaClientTest {
             default -> "+OK\r\n";
         })) {
             Path file = folder.resolve("silent.yaml");
-            Topology topology = Topology.of(RingRule.builder().build(), List.of(TestFleet.node('s', silent.port())));
+            Topology topology = Topology.of(RingRule.NATIVE, List.of(TestFleet.node('s', silent.port())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
             try (FileTopologySource of = FileTopologySource.open(file)) {
                 CompletableFuture<Void> unanswered;

@@ -47,7 +47,7 @@ final class TestFleet implements AutoCloseable, FleetEvents {
     private TestFleet(Path folder, List<Node> nodes, Duration replyTimeout, UnaryOperator<FleetOptions> options)
             throws IOException {
         file = folder.resolve("topology.yaml");
-        topology = Topology.of(RingRule.builder().tag(HashTag.BRACES).build(), nodes);
+        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), nodes);
         Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
         source =
                 FileTopologySource.builder(file).interval(Duration.ofMillis(20)).open();

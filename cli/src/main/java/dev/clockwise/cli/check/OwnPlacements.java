@@ -135,7 +135,7 @@ final class OwnPlacements {
         String[] numbered = rule.label().alternatives().stream()
                 .map(label -> LabelTemplate.parse(label).isNumbered() ? label : label + "-{i}")
                 .toArray(String[]::new);
-        return rule.change().label(LabelTemplate.firstOf(numbered)).build();
+        return rule.withLabel(LabelTemplate.firstOf(numbered));
     }
 
     private static boolean addIfEven(List<String> found, Subject subject, PlacementRule rule, String words) {

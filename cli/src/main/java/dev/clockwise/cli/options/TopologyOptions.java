@@ -126,7 +126,7 @@ public final class TopologyOptions {
             return read;
         }
         int each = points == null ? RingRule.DEFAULT_POINTS : points(points);
-        return Topology.of(RingRule.builder().points(each).tag(HashTag.BRACES).build(), read.nodes());
+        return Topology.of(RingRule.NATIVE.withPoints(each).withTag(HashTag.BRACES), read.nodes());
     }
 
     /** The topology named, where the placement that is given beside a file is the one after. */

@@ -151,7 +151,7 @@ class EvennessCheckTest {
     /** Points of 4 positions give 3 nodes 2, 1 and 1 at best, which is 1.5 times what the first asks for. */
     @Test
     void pointsAreARemedyOnlyWhereTheSpaceCanBeDividedSo() {
-        RingRule four = RingRule.builder().space(Space.modulus(4)).givenPoints().build();
+        RingRule four = RingRule.TOKENS.withSpace(Space.modulus(4));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(0))),
                 Node.of("b").withPoints(List.of(Position.of(1))),
@@ -159,7 +159,7 @@ class EvennessCheckTest {
         Subjects subjects = Subjects.of(Placement.of(Topology.of(four, nodes)));
         assertThat(remedy(subjects)).doesNotContain("give points");
         RingRule hundred =
-                RingRule.builder().space(Space.modulus(100)).givenPoints().build();
+                RingRule.TOKENS.withSpace(Space.modulus(100));
         assertThat(remedy(Subjects.of(Placement.of(Topology.of(hundred, nodes)))))
                 .startsWith("give points that divide the space as the weights ask, or ");
     }
@@ -179,7 +179,7 @@ class EvennessCheckTest {
 
     @Test
     void whereNoNumberOfPointsWouldDoThatIsSaid() {
-        RingRule capped = RingRule.builder().maxPoints(20_000).build();
+        RingRule capped = RingRule.NATIVE.withMaxPoints(20_000);
         Finding finding = Subjects.of(capped, Subjects.ids("n", 10))
                 .wanted("1.0001")
                 .findings(CHECK)
@@ -224,12 +224,9 @@ class EvennessCheckTest {
         assertThat(finding.remedy())
                 .startsWith(
                         "set capacity: 1.02 " + tried(SlotsRule.ofBits(6).withCapacity(new BigDecimal("1.02")), 10));
-        RingRule unnumbered = RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MURMUR3_32)
-                .label("{id}")
-                .points(1)
-                .build();
+        RingRule unnumbered = RingRule.of(PositionHash.of(HashFunction.MURMUR3_32, Space.bits(32)))
+                .withPoints(1)
+                .withLabel("{id}");
         assertThat(Subjects.of(unnumbered, "a", "b", "c")
                         .wanted("1.03")
                         .findings(CHECK)
@@ -245,12 +242,9 @@ class EvennessCheckTest {
 
     @Test
     void alternativesAreNumberedEach() {
-        RingRule unnumbered = RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MURMUR3_32)
-                .label(LabelTemplate.firstOf("{name}-{i}", "{id}"))
-                .points(1)
-                .build();
+        RingRule unnumbered = RingRule.of(PositionHash.of(HashFunction.MURMUR3_32, Space.bits(32)))
+                .withLabel(LabelTemplate.firstOf("{name}-{i}", "{id}"))
+                .withPoints(1);
         assertThat(Subjects.of(unnumbered, "a", "b", "c")
                         .wanted("1.03")
                         .findings(CHECK)
@@ -264,7 +258,7 @@ class EvennessCheckTest {
     void ringsThatShareTheirPointsAreSearchedUpToTheirCap() {
         for (WeightCount count : List.of(WeightCount.SHARE, WeightCount.FIXED)) {
             RingRule ring =
-                    RingRule.builder().count(count).points(10).maxPoints(2000).build();
+                    RingRule.NATIVE.withCount(count).withPoints(10).withMaxPoints(2000);
             assertThat(Subjects.of(ring, "a=0.001", "b=0.001", "c=0.001")
                             .wanted("1.0001")
                             .findings(CHECK)

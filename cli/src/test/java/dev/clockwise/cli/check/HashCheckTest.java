@@ -33,12 +33,9 @@ class HashCheckTest {
     private static final HashCheck CHECK = new HashCheck();
 
     private static RingRule ring(int bytes, int points) {
-        return RingRule.builder()
-                .space(Space.bits(8 * bytes))
-                .hash(HashFunction.MD5, DigestCut.first(bytes))
-                .label("{id}-{i}")
-                .points(points)
-                .build();
+        return RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(bytes), Space.bits(8 * bytes)))
+                .withLabel("{id}-{i}")
+                .withPoints(points);
     }
 
     @Test
@@ -83,7 +80,7 @@ class HashCheckTest {
     @Test
     void aHashThatDoesNotAvalancheIsMeasured() {
         RingRule fnv =
-                RingRule.builder().hash(HashFunction.FNV1A_64).label("{id}-{i}").build();
+                RingRule.of(PositionHash.of(HashFunction.FNV1A_64, Space.BITS_64)).withLabel("{id}-{i}");
         Subjects subjects = Subjects.of(fnv, "10.0.0.1:6379", "10.0.0.2:6379", "10.0.0.3:6379", "10.0.0.4:6379");
         Finding finding = subjects.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.UNSTABLE_HASH);

@@ -106,7 +106,7 @@ class KeyCheckTest {
     /** Where a single key has all accesses of its tag, or has none, it is a key. */
     @Test
     void aHotKeyIsOneWithHashTagsToo() {
-        RingRule tagged = RingRule.builder().tag(HashTag.BRACES).build();
+        RingRule tagged = RingRule.NATIVE.withTag(HashTag.BRACES);
         for (String hot : List.of("hot", "{hot}:1")) {
             Finding finding = Subjects.of(tagged, "a", "b")
                     .accesses(keys(90, hot, 100))

@@ -86,7 +86,7 @@ class KeySurveyTest {
 
     @Test
     void aHashTagTiesItsKeysToANode() {
-        Placement tagged = RingRule.builder().tag(HashTag.BRACES).build().place(FOUR.topology());
+        Placement tagged = RingRule.NATIVE.withTag(HashTag.BRACES).place(FOUR.topology());
         List<String> accesses = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             accesses.add(i + "{tenant}");

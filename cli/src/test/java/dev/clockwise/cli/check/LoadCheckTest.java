@@ -98,7 +98,7 @@ class LoadCheckTest {
     @Test
     void weightsHaveNoSayWherePointsAreGiven() {
         RingRule given =
-                RingRule.builder().space(Space.modulus(100)).givenPoints().build();
+                RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
         Subject subject = Subjects.of(Placement.of(Topology.of(given, nodes)))
@@ -201,7 +201,7 @@ class LoadCheckTest {
     @Test
     void pointsAreTheRemedyWhereWeightsMoveNothing() {
         RingRule given =
-                RingRule.builder().space(Space.modulus(100)).givenPoints().build();
+                RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("A").withPoints(List.of(Position.of(12))),
                 Node.of("B").withPoints(List.of(Position.of(45))),

@@ -10,6 +10,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
@@ -21,12 +22,9 @@ class PointsCheckTest {
     private static final PointsCheck CHECK = new PointsCheck();
 
     /** The rule of ketama: of these two nodes one point is shared. */
-    private static final RingRule KETAMA = RingRule.builder()
-            .space(Space.bits(32))
-            .hash(HashFunction.MD5, DigestCut.first(4).littleEndian())
-            .pointsPerLabel(4)
-            .label("{id}-{i}")
-            .build();
+    private static final RingRule KETAMA = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+            .withPointsPerLabel(4)
+            .withLabel("{id}-{i}");
 
     @Test
     void aSharedPointNamesItsLoser() {
@@ -50,18 +48,18 @@ class PointsCheckTest {
                         .remedy())
                 .startsWith("use 8 bytes or more of the digest and space: 2^64, or fewer points; harmless while few");
         RingRule alike =
-                RingRule.builder().hash(HashFunction.XXH3_64).label("{id}{i}").build();
+                RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64)).withLabel("{id}{i}");
         assertThat(Subjects.of(alike, "a", "a1").findings(CHECK).get(0).remedy())
                 .startsWith("spell labels so that none is two nodes', as {id}-{i} does");
         RingRule apart =
-                RingRule.builder().hash(HashFunction.XXH3_64).label("{id}-{i}").build();
+                RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64)).withLabel("{id}-{i}");
         assertThat(Subjects.of(apart, "a", "a1").names(CHECK)).isEmpty();
     }
 
     @Test
     void givenPointsAreCountedByNode() {
         RingRule rule =
-                RingRule.builder().space(Space.modulus(100)).givenPoints().build();
+                RingRule.TOKENS.withSpace(Space.modulus(100));
         Placement placement = Placement.of(
                 Topology.of(rule, List.of(node("a", 1, 2, 3), node("b", 2, 3, 4), node("c", 3, 4, 50), node("d", 90))));
         Finding finding = Subjects.of(placement).findings(CHECK).get(0);
@@ -77,7 +75,7 @@ class PointsCheckTest {
 
     @Test
     void nearlyAllPointsThatAreAllowed() {
-        RingRule rule = RingRule.builder().points(100).maxPoints(400).build();
+        RingRule rule = RingRule.NATIVE.withPoints(100).withMaxPoints(400);
         Finding finding =
                 Subjects.of(rule, "a", "b", "c", "d=0.3").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.RING_MEMORY);

@@ -11,6 +11,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RingRule;
@@ -76,22 +77,19 @@ class WeightChecksTest {
     /** Weights tell a part of all points, or nothing, so that they may all be small. */
     @Test
     void aWeightOfARingThatSharesItsPoints() {
-        RingRule shared = RingRule.builder().count(WeightCount.SHARE).build();
+        RingRule shared = RingRule.NATIVE.withCount(WeightCount.SHARE);
         assertThat(Subjects.of(shared, "a=0.001", "b=0.001").names(VANISHING)).isEmpty();
         assertThat(Subjects.of(shared, "a", "b=0.001").names(VANISHING)).containsExactly(FindingName.VANISHING_WEIGHT);
-        RingRule fixed = RingRule.builder().count(WeightCount.FIXED).build();
+        RingRule fixed = RingRule.NATIVE.withCount(WeightCount.FIXED);
         assertThat(Subjects.of(fixed, "a", "b=0.001").names(VANISHING)).isEmpty();
     }
 
     /** Of 600 points in 100 positions node3's are all lost: its weight is the same as the others', and not at fault. */
     @Test
     void aNodeWhosePointsAreLostIsNoSmallWeight() {
-        RingRule narrow = RingRule.builder()
-                .space(Space.modulus(100))
-                .hash(HashFunction.MD5)
-                .label("{id}-{i}")
-                .points(200)
-                .build();
+        RingRule narrow = RingRule.of(PositionHash.of(HashFunction.MD5, Space.modulus(100)))
+                .withLabel("{id}-{i}")
+                .withPoints(200);
         Finding finding =
                 Subjects.of(narrow, Subjects.ids("node", 3)).findings(VANISHING).get(0);
         assertThat(finding.found())
@@ -134,7 +132,7 @@ class WeightChecksTest {
     @Test
     void weightsThatMoveNothingAreNoRemedy() {
         RingRule given =
-                RingRule.builder().space(Space.modulus(100)).givenPoints().build();
+                RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
         Finding finding = Subjects.of(Placement.of(Topology.of(given, nodes)))

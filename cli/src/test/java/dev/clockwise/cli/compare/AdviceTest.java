@@ -11,6 +11,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
@@ -132,12 +133,9 @@ class AdviceTest {
 
     @Test
     void whatTakesNoJoinerIsNotKept() {
-        RingRule given = RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4))
-                .givenPoints()
-                .boundary(Boundary.AT_OR_BEFORE)
-                .build();
+        RingRule given = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
+                .withGivenPoints()
+                .withBoundary(Boundary.AT_OR_BEFORE);
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(new Position(0, 0))),
                 Node.of("b").withPoints(List.of(new Position(0, 1L << 31))));

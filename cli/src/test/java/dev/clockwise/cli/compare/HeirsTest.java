@@ -12,6 +12,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
@@ -29,18 +30,12 @@ class HeirsTest {
     private static final Space HUNDRED = Space.modulus(100);
 
     static List<PlacementRule> rules() {
-        RingRule strictly = RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4))
-                .label("{id}#{i}")
-                .points(7)
-                .boundary(Boundary.STRICTLY_AFTER)
-                .build();
-        RingRule given = RingRule.builder()
-                .space(HUNDRED)
-                .hash(HashFunction.MD5)
-                .givenPoints()
-                .build();
+        RingRule strictly = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
+                .withLabel("{id}#{i}")
+                .withPoints(7)
+                .withBoundary(Boundary.STRICTLY_AFTER);
+        RingRule given = RingRule.of(PositionHash.of(HashFunction.MD5, HUNDRED))
+                .withGivenPoints();
         return List.of(RingRule.ofPoints(12), strictly, given, SlotsRule.ofBits(9), SlotsRule.ofBits(3));
     }
 

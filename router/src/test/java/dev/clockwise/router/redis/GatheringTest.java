@@ -105,7 +105,7 @@ class GatheringTest {
                 EventLoops loops = EventLoops.start("test", 1)) {
             Path file = folder.resolve("topology.yaml");
             Topology topology = Topology.of(
-                    RingRule.builder().tag(HashTag.BRACES).build(),
+                    RingRule.NATIVE.withTag(HashTag.BRACES),
                     List.of(
                             Node.of("a")
                                     .withAddress("redis://127.0.0.1:"

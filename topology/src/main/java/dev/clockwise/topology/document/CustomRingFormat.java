@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.Space;
 import dev.clockwise.dialect.FloatCount;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
@@ -72,26 +73,29 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
 
     @Override
     public RingRule read(OptionReader options) {
-        RingRule.Builder builder = RingRule.builder().space(options.space());
-        if (hasGivenPoints(options)) {
-            builder.givenPoints();
-            refuseUnused(options);
-        } else {
-            options.require("hash");
-            builder.label(readLabel(options))
-                    .points(RingFormat.readPoints(options))
-                    .count(readCount(options));
-        }
-        readHashes(options, builder);
-        builder.tag(options.tag())
-                .keyPrefix(options.text("keyPrefix", ""))
-                .maxPoints(RingFormat.readMaxPoints(options))
-                .boundary(options.choice("boundary", Boundary.values(), Boundary.AT_OR_AFTER))
-                .tie(options.choice("tie", Tie.values(), Tie.LOWEST_ID));
+        Space space = options.space();
+        RingRule ring = hasGivenPoints(options) ? readGiven(options, space) : readLabelled(options, space);
+        PositionHash keys = readKeyHash(options, ring.keyHash())
+                .withTag(options.tag())
+                .withPrefix(options.text("keyPrefix", ""));
         Value positions = options.find("positions");
-        builder.signed(
-                positions != null && positions.word("positions", POSITIONS).equals(SIGNED));
-        return options.check(positions == null ? "points" : "positions", builder::build);
+        boolean signed = positions != null && positions.word("positions", POSITIONS).equals(SIGNED);
+        return ring.withKeyHash(options.check("positions", () -> keys.withSigned(signed)))
+                .withMaxPoints(RingFormat.readMaxPoints(options))
+                .withBoundary(options.choice("boundary", Boundary.values(), Boundary.AT_OR_AFTER))
+                .withTie(options.choice("tie", Tie.values(), Tie.LOWEST_ID));
+    }
+
+    private static RingRule readGiven(OptionReader options, Space space) {
+        refuseUnused(options);
+        return readHash(options, space).withGivenPoints();
+    }
+
+    private static RingRule readLabelled(OptionReader options, Space space) {
+        options.require("hash");
+        LabelTemplate label = readLabel(options);
+        RingRule ring = readHash(options, space).withPoints(RingFormat.readPoints(options)).withCount(readCount(options));
+        return options.check("points", () -> ring.withLabel(label));
     }
 
     /** One template, or a list of alternatives. */
@@ -148,16 +152,21 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
         }
     }
 
-    /** The hash of labels, how many points a label gives by it, and the hash of keys where it is another one. */
-    private static void readHashes(OptionReader options, RingRule.Builder builder) {
+    /** The ring with its hash, and with the number of points that one label gives. */
+    private static RingRule readHash(OptionReader options, Space space) {
         HashFunction function = options.function("hash", HashFunction.XXH3_64);
         DigestCut cut = options.cut("cut", function);
         int room = (function.digestBytes() - cut.offset()) / cut.bytes();
-        builder.hash(function, cut).pointsPerLabel(options.integer("pointsPerLabel", 1, room, 1));
-        if (options.has("keyHash") || options.has("keyCut")) {
-            HashFunction keyFunction = options.function("keyHash", function);
-            builder.keyHash(keyFunction, options.cut("keyCut", keyFunction));
+        return RingRule.of(PositionHash.of(function, cut, space))
+                .withPointsPerLabel(options.integer("pointsPerLabel", 1, room, 1));
+    }
+
+    private static PositionHash readKeyHash(OptionReader options, PositionHash labels) {
+        if (!options.has("keyHash") && !options.has("keyCut")) {
+            return labels;
         }
+        HashFunction function = options.function("keyHash", labels.function());
+        return PositionHash.of(function, options.cut("keyCut", function), labels.space());
     }
 
     @Override

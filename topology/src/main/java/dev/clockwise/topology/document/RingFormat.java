@@ -23,10 +23,9 @@ final class RingFormat implements PlacementFormat<RingRule> {
 
     @Override
     public RingRule read(OptionReader options) {
-        return RingRule.builder()
-                .points(readPoints(options))
-                .maxPoints(readMaxPoints(options))
-                .build();
+        return RingRule.NATIVE
+                .withPoints(readPoints(options))
+                .withMaxPoints(readMaxPoints(options));
     }
 
     @Override

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.dialect.FloatCount;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.PointCount;
@@ -167,10 +169,8 @@ class CustomRingDocumentTest {
                   tie: lowest-id
                 """, "nodes: []\n");
         assertThat(topology.rule())
-                .isEqualTo(RingRule.builder()
-                        .hash(HashFunction.MD5)
-                        .label("{id}-{i}")
-                        .build());
+                .isEqualTo(RingRule.of(PositionHash.of(HashFunction.MD5, Space.BITS_64))
+                        .withLabel("{id}-{i}"));
         assertThat(TopologyDocument.write(topology, DocumentFormat.YAML))
                 .contains("\nplacement: { type: custom-ring, hash: md5, label: \"{id}-{i}\", points: 160 }\n");
     }
@@ -182,7 +182,7 @@ class CustomRingDocumentTest {
     @ParameterizedTest
     @MethodSource("counts")
     void everyCountHasItsWordAndItsFingerprint(PointCount count) {
-        RingRule ring = RingRule.builder().count(count).build();
+        RingRule ring = RingRule.NATIVE.withCount(count);
         Topology read = parse(
                 "  { type: custom-ring, hash: xxh3_64, label: \"{id}{i:le32}\", count: " + count + " }\n",
                 "nodes: []\n");
@@ -211,7 +211,7 @@ class CustomRingDocumentTest {
                 return "own";
             }
         };
-        RingRule ring = RingRule.builder().count(own).build();
+        RingRule ring = RingRule.NATIVE.withCount(own);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(Topology.of(ring, List.of()), DocumentFormat.YAML))
                 .withMessageContaining("cannot say all of " + ring);
@@ -228,10 +228,9 @@ class CustomRingDocumentTest {
         assertThat(Listing.joining(Node.of("c"), Topology.of(RingRule.NATIVE, topology.nodes()))
                         .attributes())
                 .isEmpty();
-        assertThat(RingRule.builder()
-                        .label(LabelTemplate.firstOf("{name}{i}", "{index}{i}"))
-                        .tie(Tie.BY_POSITION)
-                        .build()
+        assertThat(RingRule.NATIVE
+                        .withLabel(LabelTemplate.firstOf("{name}{i}", "{index}{i}"))
+                        .withTie(Tie.BY_POSITION)
                         .attributes())
                 .containsExactly("name", "order");
     }

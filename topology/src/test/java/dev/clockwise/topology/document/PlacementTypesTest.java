@@ -38,17 +38,14 @@ class PlacementTypesTest {
 
     @Test
     void customRingsHaveEveryOptionOfTheRule() {
-        RingRule expected = RingRule.builder()
-                .space(Space.bits(32))
-                .hash(HashFunction.MD5, DigestCut.first(4).littleEndian())
-                .keyHash(HashFunction.SHA1, new DigestCut(2, 4, DigestCut.Order.BIG))
-                .pointsPerLabel(4)
-                .label("{id}-{i}")
-                .points(100)
-                .boundary(Boundary.STRICTLY_AFTER)
-                .tie(Tie.HIGHEST_ID)
-                .maxPoints(5000)
-                .build();
+        RingRule expected = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+                .withKeyHash(PositionHash.of(HashFunction.SHA1, new DigestCut(2, 4, DigestCut.Order.BIG), Space.bits(32)))
+                .withPointsPerLabel(4)
+                .withLabel("{id}-{i}")
+                .withPoints(100)
+                .withBoundary(Boundary.STRICTLY_AFTER)
+                .withTie(Tie.HIGHEST_ID)
+                .withMaxPoints(5000);
         assertThat(parseRing("{ type: custom-ring, space: \"2^32\", hash: md5, cut: { bytes: 4, order: little },"
                         + " keyHash: sha1, keyCut: { offset: 2, bytes: 4, order: big }, pointsPerLabel: 4,"
                         + " label: \"{id}-{i}\", points: 100, boundary: strictly-after, tie: highest-id,"
@@ -79,24 +76,18 @@ class PlacementTypesTest {
     @Test
     void optionsOfACustomRingHaveTheDefaultsOfTheRule() {
         assertThat(parseRing("{ type: custom-ring, hash: md5, label: \"{id}{i}\" }"))
-                .isEqualTo(RingRule.builder()
-                        .hash(HashFunction.MD5)
-                        .label("{id}{i}")
-                        .build());
+                .isEqualTo(RingRule.of(PositionHash.of(HashFunction.MD5, Space.BITS_64))
+                        .withLabel("{id}{i}"));
         assertThat(parseRing("{ type: custom-ring, points: given }"))
-                .isEqualTo(RingRule.builder().givenPoints().build());
+                .isEqualTo(RingRule.TOKENS);
         assertThat(parseRing("{ type: custom-ring, points: given, keyHash: crc32 }"))
-                .isEqualTo(RingRule.builder()
-                        .givenPoints()
-                        .hash(HashFunction.CRC32)
-                        .build());
+                .isEqualTo(RingRule.of(PositionHash.of(HashFunction.CRC32, Space.BITS_64))
+                        .withGivenPoints());
         assertThat(parseRing("{ type: custom-ring, hash: md5, cut: { offset: 12 }, keyCut: { bytes: 8 },"
                         + " label: \"{id}{i}\" }"))
-                .isEqualTo(RingRule.builder()
-                        .hash(HashFunction.MD5, new DigestCut(12, 4, DigestCut.Order.BIG))
-                        .keyHash(HashFunction.MD5, DigestCut.first(8))
-                        .label("{id}{i}")
-                        .build());
+                .isEqualTo(RingRule.of(PositionHash.of(HashFunction.MD5, new DigestCut(12, 4, DigestCut.Order.BIG), Space.BITS_64))
+                        .withKeyHash(PositionHash.of(HashFunction.MD5, DigestCut.first(8), Space.BITS_64))
+                        .withLabel("{id}{i}"));
     }
 
     @Test
@@ -110,7 +101,7 @@ class PlacementTypesTest {
     @Test
     void theCapOfANativeRingIsKept() {
         RingRule rule = parseRing("{ type: ring, maxPoints: 2000000 }");
-        assertThat(rule).isEqualTo(RingRule.builder().maxPoints(2_000_000).build());
+        assertThat(rule).isEqualTo(RingRule.NATIVE.withMaxPoints(2_000_000));
         assertThat(TopologyDocument.write(Topology.of(rule, List.of()), DocumentFormat.YAML))
                 .contains("\nplacement: { type: ring, points: 160, maxPoints: 2000000 }\n");
     }
@@ -152,7 +143,7 @@ class PlacementTypesTest {
         assertThat(parse("clockwise: 1\nplacement: { type: tokens, maxPoints: 2 }\nnodes: [ { id: a, tokens: " + tokens
                         + " } ]"))
                 .isEqualTo(Topology.of(
-                        RingRule.builder().givenPoints().maxPoints(2).build(),
+                        RingRule.TOKENS.withMaxPoints(2),
                         List.of(Node.of("a").withPoints(List.of(Position.of(12), Position.of(-1))))));
     }
 

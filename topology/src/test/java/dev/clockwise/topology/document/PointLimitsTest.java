@@ -22,10 +22,8 @@ class PointLimitsTest {
     }
 
     private static void requireUnwritable(int nodes, List<Position> points, String message) {
-        RingRule rule = RingRule.builder()
-                .givenPoints()
-                .maxPoints(RingRule.LARGEST_MAX_POINTS)
-                .build();
+        RingRule rule = RingRule.TOKENS
+                .withMaxPoints(RingRule.LARGEST_MAX_POINTS);
         Topology topology = Topology.of(
                 rule,
                 IntStream.range(0, nodes)

@@ -145,13 +145,11 @@ final class RandomTopology {
             case 3 -> new RendezvousRule(keyHash(Space.bits(random.nextInt(65))));
             case 4 -> slots();
             case 5 -> new MaglevRule(keyHash(space()), pick(List.of(13, 251, 65_537, MaglevRule.MAX_TABLE)));
-            case 2 -> RingRule.builder().givenPoints().maxPoints(maxPoints()).build();
+            case 2 -> RingRule.TOKENS.withMaxPoints(maxPoints());
             case 6 ->
-                RingRule.builder()
-                        .givenPoints()
-                        .boundary(Boundary.AT_OR_BEFORE)
-                        .maxPoints(maxPoints())
-                        .build();
+                RingRule.TOKENS
+                        .withBoundary(Boundary.AT_OR_BEFORE)
+                        .withMaxPoints(maxPoints());
             case 7 -> new JumpRule(keyHash(narrowSpace()));
             case 8 -> slotTable();
             default -> ring();
@@ -260,33 +258,29 @@ final class RandomTopology {
     private RingRule ring() {
         Space space = space();
         PositionHash labels = positionHash(space);
-        RingRule.Builder builder = RingRule.builder().space(space).hash(labels.function(), labels.cut());
-        switch (random.nextInt(3)) {
-            case 0 -> {
-                PositionHash keys = positionHash(space);
-                builder.keyHash(keys.function(), keys.cut());
-            }
-            case 1 -> builder.keyHash(labels.function(), cut(labels.function()));
-            default -> {}
-        }
+        PositionHash keys = switch (random.nextInt(3)) {
+            case 0 -> positionHash(space);
+            case 1 -> PositionHash.of(labels.function(), cut(labels.function()), space);
+            default -> labels;
+        };
+        RingRule ring = RingRule.of(labels);
         if (random.nextInt(3) == 0) {
-            builder.givenPoints();
+            ring = ring.withGivenPoints();
         } else {
             int room = (labels.function().digestBytes() - labels.cut().offset())
                     / labels.cut().bytes();
             int perLabel = 1 + random.nextInt(room);
-            builder.label(label())
-                    .pointsPerLabel(perLabel)
-                    .points(2 * perLabel + random.nextInt(50))
-                    .count(random.nextBoolean() ? WeightCount.PER_WEIGHT : pick(COUNTS));
+            ring = ring.withLabel(label())
+                    .withPointsPerLabel(perLabel)
+                    .withPoints(2 * perLabel + random.nextInt(50))
+                    .withCount(random.nextBoolean() ? WeightCount.PER_WEIGHT : pick(COUNTS));
         }
-        return builder.boundary(pick(List.of(Boundary.values())))
-                .tie(pick(List.of(Tie.values())))
-                .keyPrefix(random.nextBoolean() ? "" : text())
-                .signed(space.size().bitCount() == 1 && space.size().bitLength() > 1 && random.nextBoolean())
-                .tag(tag())
-                .maxPoints(maxPoints())
-                .build();
+        return ring.withBoundary(pick(List.of(Boundary.values())))
+                .withTie(pick(List.of(Tie.values())))
+                .withKeyHash(keys.withPrefix(random.nextBoolean() ? "" : text())
+                        .withSigned(space.size().bitCount() == 1 && space.size().bitLength() > 1 && random.nextBoolean()))
+                .withTag(tag())
+                .withMaxPoints(maxPoints());
     }
 
     private LabelTemplate label() {
