@@ -10,6 +10,7 @@ class ArchitectureTest extends ModuleArchitecture {
         super(
                 TopologySource.class,
                 List.of(
+                        "dev.clockwise.topology.text",
                         "dev.clockwise.topology.json",
                         "dev.clockwise.topology.document",
                         "dev.clockwise.topology",

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Wording;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -22,7 +23,7 @@ public enum LogFormat {
         String line(ILoggingEvent event) {
             IThrowableProxy thrown = event.getThrowableProxy();
             String stack = thrown == null ? "" : " (" + String.join(" < ", stack(thrown, TEXT_FRAMES)) + ")";
-            return time(event) + " " + event.getLevel() + " " + plain(event.getFormattedMessage() + stack);
+            return time(event) + " " + event.getLevel() + " " + Wording.plain(event.getFormattedMessage() + stack);
         }
     },
     /** An object of JSON: time, level, message, event, logger, thread, and the stack of what was thrown. */
@@ -83,22 +84,5 @@ public enum LogFormat {
             }
         }
         return lines;
-    }
-
-    /** Text with its control characters shown as {@code \x1b}, so that no terminal obeys them and no line is broken. */
-    private static String plain(String text) {
-        StringBuilder shown = new StringBuilder(text.length());
-        text.codePoints().forEach(c -> {
-            int type = Character.getType(c);
-            if (type == Character.CONTROL
-                    || type == Character.FORMAT
-                    || type == Character.LINE_SEPARATOR
-                    || type == Character.PARAGRAPH_SEPARATOR) {
-                shown.append(String.format(Locale.ROOT, c < 256 ? "\\x%02x" : "\\u%04x", c));
-            } else {
-                shown.appendCodePoint(c);
-            }
-        });
-        return shown.toString();
     }
 }

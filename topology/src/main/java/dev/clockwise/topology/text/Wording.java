@@ -6,19 +6,17 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** How bytes, ids and figures are shown to people. */
-public final class Wording {
+/** Writes numbers, plurals, lists and foreign text for people, the same in every locale. Safe for any thread. */
+public class Wording {
 
     /** Enough for one position of 2^64. */
     private static final int MOST_DIGITS = 20;
 
-    /** What people are warned of where no node is active. */
-    public static final String NO_OWNER = "warning: no node has a weight above 0, so no key has an owner";
-
-    private Wording() {}
+    protected Wording() {}
 
     /** The text of UTF-8 bytes; null where they are not UTF-8. */
     public static @Nullable String decode(byte[] bytes, int offset, int length) {
@@ -66,6 +64,7 @@ public final class Wording {
         int type = Character.getType(c);
         return type == Character.CONTROL
                 || type == Character.FORMAT
+                || type == Character.SURROGATE
                 || type == Character.LINE_SEPARATOR
                 || type == Character.PARAGRAPH_SEPARATOR;
     }
@@ -83,6 +82,11 @@ public final class Wording {
     /** A ratio: {@code 1.127}. */
     public static String ratio(double value) {
         return String.format(Locale.ROOT, "%.3f", value);
+    }
+
+    /** A ratio: {@code 1.127}. */
+    public static String ratio(Share value) {
+        return ratio(value.toDouble());
     }
 
     /** A share as {@code 21.5 %} or {@code 0.28 %}: with more digits where it is small, and never 0 for something. */
@@ -120,7 +124,13 @@ public final class Wording {
 
     /** {@code 1 copy}, {@code 2 copies}. */
     public static String copies(int number) {
-        return number + (number == 1 ? " copy" : " copies");
+        return plural(number, "copy", "copies");
+    }
+
+    /** {@code a, b, c and 4 more}: the first names of a list. */
+    public static String list(List<String> names, int most) {
+        String first = String.join(", ", names.subList(0, Math.min(most, names.size())));
+        return names.size() <= most ? first : first + " and " + count(names.size() - most) + " more";
     }
 
     /** A word for a shell's command line: as it is where nothing in it is special, else quoted for bash. */
