@@ -66,14 +66,12 @@ class ImportCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    --HASH=CRC --DISTRIBUTION=consistent --SERVER=a:11211/?2 --SERVER=b | "a:11211" gets 100.0 % of all keys, not 66.7 %, which leaves none for 1 of 2 servers (exact)
                     p: { hash: crc32, servers: ["a:1:99", "b:1:1"] } | "a:1" gets 100.0 % of all keys, not 99.0 %, which leaves none for 1 of 2 servers (exact)
                     p: { hash: crc32, servers: ["a:1:5", "b:1:1"] } | "a:1" gets 100.0 % of all keys, not 83.3 %, which leaves none for 1 of 2 servers (exact)
                     """)
     void aHeavyServerThatTakesAllIsWarnedOf(String configuration, String figure) {
-        String format = configuration.startsWith("p:") ? "twemproxy" : "libmemcached";
         CommandRun run =
-                CommandRun.withInput(configuration.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", format);
+                CommandRun.withInput(configuration.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", "twemproxy");
         assertThat(run.code()).as(run.err()).isEqualTo(1);
         assertThat(run.err())
                 .contains(
@@ -234,7 +232,7 @@ class ImportCommandTest {
                     import F --pool x                 | F has no pool "x": it has sessions, pages
                     import F --all                    | --all writes a file for each pool: name their folder with --out DIR
                     import F --all --pool pages       | --all and --pool both say which pools: give one of them
-                    import F --format yaml            | --format must be one of redis-nodes, redis-shards, cassandra-ring, libmemcached, nginx, haproxy, mcrouter, envoy, twemproxy, jedis (was "yaml")
+                    import F --format yaml            | --format must be one of redis-nodes, cassandra-ring, nginx, haproxy, mcrouter, envoy, twemproxy (was "yaml")
                     import F --pool pages --out F     | --out names F, which is read: name another file; nothing was written
                     import missing                    | missing: cannot be read: no such file: check the path
                     """)

@@ -9,15 +9,12 @@ public final class Importers {
     /** In the order in which they are asked whether they recognize a configuration. */
     private static final List<Importer> ALL = List.of(
             new RedisNodesImporter(),
-            new RedisShardsImporter(),
             new CassandraImporter(),
-            new LibmemcachedImporter(),
             new NginxImporter(),
             new HaproxyImporter(),
             new McrouterImporter(),
             new EnvoyImporter(),
-            new TwemproxyImporter(),
-            new JedisImporter());
+            new TwemproxyImporter());
 
     private Importers() {}
 
