@@ -47,7 +47,7 @@ class ImportCommandTest {
                                 + ":7: warning: auto_eject_hosts: true was left out: while a server is ejected,"
                                 + " twemproxy"
                                 + " places its keys over the others, and these get other points too",
-                        EXAMPLE + ":2: note: settings that place no key were left out: listen (line 3), redis"
+                        EXAMPLE + ":2: note: left out, and not known to move keys: listen (line 3), redis"
                                 + " (line 11), server_failure_limit (line 9), server_retry_timeout (line 8), timeout"
                                 + " (line 10)");
         assertThat(run.code()).isEqualTo(1);
@@ -229,7 +229,7 @@ class ImportCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     import F                          | F has 2 pools, sessions, pages: choose one with --pool NAME, or write each with --all --out DIR
-                    import F --pool x                 | F has no pool "x": it has sessions, pages
+                    import F --pool x                 | F: has no pool "x": it has sessions, pages
                     import F --all                    | --all writes a file for each pool: name their folder with --out DIR
                     import F --all --pool pages       | --all and --pool both say which pools: give one of them
                     import F --format yaml            | --format must be one of redis-nodes, cassandra-ring, nginx, haproxy, mcrouter, envoy, twemproxy (was "yaml")
@@ -267,8 +267,7 @@ class ImportCommandTest {
         }
         assertThat(CommandRun.of("import", garbage).err())
                 .isEqualTo("clockwise import: " + garbage
-                        + ":1:1: a configuration must be plain text (was the character U+0001): is it another kind of"
-                        + " file?\n");
+                        + ":1:1: a document must be plain text (was U+0001): remove it, or write it as \\u0001 in double quotes\n");
         String text = file("u.yml", "hello");
         assertThat(CommandRun.of("import", text).err())
                 .startsWith(

@@ -2,6 +2,8 @@ package dev.clockwise.imports;
 
 import dev.clockwise.Node;
 import dev.clockwise.Position;
+import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.document.Shown;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code nodetool ring} of Apache Cassandra prints: a pool for each data centre. */
-final class CassandraImporter implements Importer {
+final class CassandraImporter {
 
     private static final Pattern DATACENTER = Pattern.compile("Datacenter: .*");
     private static final Pattern HEAD = Pattern.compile("Address[ \\t].*Token[ \\t]*");
@@ -27,23 +29,13 @@ final class CassandraImporter implements Importer {
     /** A node of a ring, as its rows tell it. */
     private record Member(Word address, String rack, Map<BigInteger, Word> tokens) {}
 
-    @Override
-    public String name() {
-        return "cassandra-ring";
-    }
+    private CassandraImporter() {}
 
-    @Override
-    public String words() {
-        return "what nodetool ring of Cassandra prints";
-    }
-
-    @Override
-    public boolean recognizes(Source source) {
+    static boolean recognizes(Source source) {
         return source.hasLine(DATACENTER) && source.hasLine(HEAD);
     }
 
-    @Override
-    public List<Pool> read(Source source) {
+    static List<Pool> read(Source source) {
         Map<Pool, Map<String, Member>> centres = new LinkedHashMap<>();
         @Nullable Pool pool = null;
         boolean rows = false;
@@ -51,7 +43,7 @@ final class CassandraImporter implements Importer {
             List<Word> words = source.words(line);
             String first = words.isEmpty() ? "" : words.get(0).text();
             if (first.equals("Datacenter:") && words.size() > 1) {
-                pool = new Pool(rest(words, 1), words.get(0).spot());
+                pool = new Pool(rest(words, 1), words.get(0).place());
                 centres.put(pool, new LinkedHashMap<>());
                 rows = false;
             } else if (first.equals("Address")) {
@@ -63,7 +55,7 @@ final class CassandraImporter implements Importer {
             }
         }
         if (centres.isEmpty()) {
-            throw source.spot(1, 1).fault("what nodetool ring prints must have a line Datacenter: (had none)");
+            throw source.place(1, 1).error("what nodetool ring prints must have a line Datacenter: (had none)");
         }
         end(centres);
         return List.copyOf(centres.keySet());
@@ -78,8 +70,8 @@ final class CassandraImporter implements Importer {
         Word address = words.get(0);
         int status = indexOfStatus(words);
         if (status < 0 || words.size() < status + 3) {
-            throw address.fault("a row must have an address, a rack, Up or Down, a state and a token last (was "
-                    + Quoted.of(rest(words, 0)) + ")");
+            throw address.error("a row must have an address, a rack, Up or Down, a state and a token last (was "
+                    + Shown.quoted(rest(words, 0)) + ")");
         }
         Word word = words.get(words.size() - 1);
         if (!TOKEN.matcher(word.text()).matches()) {
@@ -94,7 +86,7 @@ final class CassandraImporter implements Importer {
         }
         BigInteger token = new BigInteger(word.text());
         if (!state.is("Joining") && member.tokens.put(token, word) != null) {
-            throw word.fault("tokens of a node must be distinct (" + token + " was given twice)");
+            throw word.error("tokens of a node must be distinct (" + token + " was given twice)");
         }
     }
 
@@ -108,17 +100,17 @@ final class CassandraImporter implements Importer {
     }
 
     private static void tellOf(Pool pool, Word address, Word status, Word state) {
-        String node = "node " + Quoted.of(address.text());
+        String node = "node " + Shown.quoted(address.text());
         if (status.is("Down")) {
-            pool.note(status.spot(), node + " is down; it owns its ranges all the same");
+            pool.note(status.place(), node + " is down; it owns its ranges all the same");
         }
         switch (state.text()) {
             case "Normal" -> {}
-            case "Joining" -> pool.warn(state.spot(), node + " was left out: it is joining and owns nothing yet");
+            case "Joining" -> pool.warn(state.place(), node + " was left out: it is joining and owns nothing yet");
             default ->
                 pool.warn(
-                        state.spot(),
-                        node + " is " + Quoted.name(state.text()) + ": writes go to the owners before and after that");
+                        state.place(),
+                        node + " is " + Shown.cut(state.text()) + ": writes go to the owners before and after that");
         }
     }
 
@@ -130,10 +122,10 @@ final class CassandraImporter implements Importer {
         requireOwn(centres);
         centres.forEach((pool, members) -> {
             if (members.isEmpty()) {
-                pool.refuse(pool.spot(), "it has no tokens");
+                pool.refuse(pool.place(), "it has no tokens");
                 return;
             }
-            Spot first = members.values().iterator().next().address.spot();
+            Place first = members.values().iterator().next().address.place();
             pool.dialect(large ? "cassandra-random" : "cassandra-murmur3");
             if (!large && !negative) {
                 pool.warn(
@@ -167,9 +159,9 @@ final class CassandraImporter implements Importer {
                         .forEach(member -> member.tokens.forEach((token, word) -> {
                             Word other = owners.putIfAbsent(token, member.address);
                             if (other != null) {
-                                throw word.fault("token " + token + " must belong to one node (is that of "
-                                        + Quoted.of(other.text()) + " in line "
-                                        + other.spot().line() + " and of " + Quoted.of(member.address.text()) + ")");
+                                throw word.error("token " + token + " must belong to one node (is that of "
+                                        + Shown.quoted(other.text()) + " in line "
+                                        + other.place().line() + " and of " + Shown.quoted(member.address.text()) + ")");
                             }
                         })));
     }
@@ -182,8 +174,8 @@ final class CassandraImporter implements Importer {
                 .toList();
         if (!others.isEmpty()) {
             pool.warn(
-                    pool.spot(),
-                    "the tokens of other data centres were left out (" + Quoted.list(others, 8)
+                    pool.place(),
+                    "the tokens of other data centres were left out (" + Shown.list(others, 8)
                             + "): owners are those of NetworkTopologyStrategy in this one; SimpleStrategy goes round the"
                             + " tokens of all");
         }
@@ -204,7 +196,7 @@ final class CassandraImporter implements Importer {
         });
         Word address = member.address;
         pool.node(
-                address.spot(),
-                address.spot().check(() -> Node.of(address.text()).withPoints(points)));
+                address.place(),
+                address.place().check(() -> Node.of(address.text()).withPoints(points)));
     }
 }

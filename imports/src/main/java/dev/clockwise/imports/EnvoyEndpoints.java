@@ -1,7 +1,10 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.Node;
-import dev.clockwise.imports.Tree.Mapping;
+import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +17,8 @@ final class EnvoyEndpoints {
 
     private static final Set<String> ASSIGNMENT = Set.of("@type", "clusterName", "endpoints", "policy");
     private static final Set<String> LOCALITY = Set.of("lbEndpoints", "loadBalancingWeight", "priority");
-    private static final Set<String> LOCALITY_IDLE = Set.of("locality", "proximity", "metadata");
     private static final Set<String> ENTRY = Set.of("endpoint", "healthStatus", "metadata", "loadBalancingWeight");
     private static final Set<String> ENDPOINT = Set.of("address", "hostname");
-    private static final Set<String> ENDPOINT_IDLE = Set.of("healthCheckConfig", "additionalAddresses");
 
     private final Pool pool;
     private final EnvoyPolicy policy;
@@ -32,37 +33,37 @@ final class EnvoyEndpoints {
 
     /** Adds those of the cluster to its pool, or says there why it has none. */
     void addAll(Mapping cluster) {
-        Fields.leave(pool, Fields.mapping(cluster, "load_assignment"), ASSIGNMENT, Set.of());
-        Tree groups = cluster(cluster);
+        EnvoyImporter.leaveOut(pool, Fields.mapping(cluster, "load_assignment"), ASSIGNMENT);
+        Value groups = cluster(cluster);
         if (groups == null) {
             pool.refuse(
-                    cluster.spot(),
+                    cluster.place(),
                     type.equals("EDS")
                             ? "its endpoints come from a management server (EDS): they are not in this file"
                             : "it has no load_assignment with endpoints");
             return;
         }
-        for (Tree locality : groups.list("endpoints")) {
+        for (Value locality : groups.sequence("endpoints").items()) {
             localities++;
             addLocality(locality.mapping("a locality of endpoints"));
         }
         if (!pool.hasNodes()) {
-            pool.refuse(cluster.spot(), "it has no endpoints");
+            pool.refuse(cluster.place(), "it has no endpoints");
         }
     }
 
-    private static @Nullable Tree cluster(Mapping cluster) {
+    private static @Nullable Value cluster(Mapping cluster) {
         Mapping assignment = Fields.mapping(cluster, "load_assignment");
         return assignment == null ? null : Fields.find(assignment, "endpoints");
     }
 
     private void addLocality(Mapping locality) {
-        Fields.leave(pool, locality, LOCALITY, LOCALITY_IDLE);
-        Tree endpoints = Fields.find(locality, "lb_endpoints");
+        EnvoyImporter.leaveOut(pool, locality, LOCALITY);
+        Value endpoints = Fields.find(locality, "lb_endpoints");
         Word priority = Fields.word(locality, "priority");
         if (priority != null && priority.integer("priority", 0, 128) > 0) {
             pool.note(
-                    priority.spot(),
+                    priority.place(),
                     "endpoints of priority " + priority.text()
                             + " were left out: they get keys only while those before fail");
             return;
@@ -74,33 +75,33 @@ final class EnvoyEndpoints {
         long weighs = weight == null ? 0 : weight.integer("load_balancing_weight", 1, 4_294_967_295L);
         if (policy.weighsLocalities() && weight == null) {
             pool.note(
-                    locality.spot(),
+                    locality.place(),
                     "endpoints of a locality without load_balancing_weight weigh 0 here, as it gets no keys");
         }
-        for (Tree endpoint : endpoints.list("lb_endpoints")) {
+        for (Value endpoint : endpoints.sequence("lb_endpoints").items()) {
             add(endpoint.mapping("an endpoint"), weighs);
         }
     }
 
     private void add(Mapping described, long localityWeight) {
         Mapping endpoint = Fields.mapping(described, "endpoint");
-        Fields.leave(pool, described, ENTRY, Set.of());
-        Fields.leave(pool, endpoint, ENDPOINT, ENDPOINT_IDLE);
+        EnvoyImporter.leaveOut(pool, described, ENTRY);
+        EnvoyImporter.leaveOut(pool, endpoint, ENDPOINT);
         Word weight = Fields.word(described, "load_balancing_weight");
         long weighs = weight == null ? 1 : weight.integer("load_balancing_weight", 1, 999_999_999);
-        Spot spot = described.spot();
-        String address = address(spot, endpoint);
+        Place place = described.place();
+        String address = address(place, endpoint);
         Word health = Fields.word(described, "health_status");
         boolean sick = health != null && AWAY.contains(health.text());
         boolean away = sick || (policy.weighsLocalities() && localityWeight == 0);
         if (health != null && sick) {
             pool.note(
-                    health.spot(),
-                    "endpoint " + Quoted.of(address) + " weighs 0 here: its health_status is "
-                            + Quoted.name(health.text()));
+                    health.place(),
+                    "endpoint " + Shown.quoted(address) + " weighs 0 here: its health_status is "
+                            + Shown.cut(health.text()));
         }
-        String label = label(spot, described, endpoint, address);
-        pool.node(spot, spot.check(() -> {
+        String label = label(place, described, endpoint, address);
+        pool.node(place, place.check(() -> {
             Node node = Node.of(address).withWeight(away ? 0 : weighs);
             node = label.equals(address) ? node : node.withAttribute("name", label);
             return policy.weighsLocalities() ? inLocality(node, localityWeight) : node;
@@ -113,7 +114,7 @@ final class EnvoyEndpoints {
     }
 
     /** From what points are made: a key in its metadata, its host name, or its address. */
-    private String label(Spot spot, Mapping described, @Nullable Mapping endpoint, String address) {
+    private String label(Place place, Mapping described, @Nullable Mapping endpoint, String address) {
         Mapping filters = Fields.mapping(Fields.mapping(described, "metadata"), "filter_metadata");
         Word key = Fields.word(Fields.mapping(filters, "envoy.lb"), "hash_key");
         if (key != null && !key.text().isEmpty()) {
@@ -127,11 +128,11 @@ final class EnvoyEndpoints {
             if (type.endsWith("_DNS")) {
                 return host(address);
             }
-            pool.refuse(spot, "use_hostname_for_hashing needs a hostname of endpoint " + Quoted.of(address));
+            pool.refuse(place, "use_hostname_for_hashing needs a hostname of endpoint " + Shown.quoted(address));
         } else if (type.endsWith("_DNS") && !isIp(address)) {
             pool.refuse(
-                    spot,
-                    "the points of " + Quoted.of(address)
+                    place,
+                    "the points of " + Shown.quoted(address)
                             + " are made from the address that its name resolves to: write"
                             + " addresses in place of names");
         }
@@ -149,7 +150,7 @@ final class EnvoyEndpoints {
                 || IP.matcher(host(address)).matches();
     }
 
-    private static String address(Spot spot, @Nullable Mapping endpoint) {
+    private static String address(Place place, @Nullable Mapping endpoint) {
         Mapping address = Fields.mapping(endpoint, "address");
         Mapping socket = Fields.mapping(address, "socket_address");
         Word pipe = Fields.word(Fields.mapping(address, "pipe"), "path");
@@ -159,7 +160,7 @@ final class EnvoyEndpoints {
         Word host = Fields.word(socket, "address");
         Word port = Fields.word(socket, "port_value");
         if (host == null || port == null) {
-            throw spot.fault("an endpoint must have an address with socket_address, its address and port_value, or pipe"
+            throw place.error("an endpoint must have an address with socket_address, its address and port_value, or pipe"
                     + " (had none)");
         }
         long number = port.integer("port_value", 0, 65_535);

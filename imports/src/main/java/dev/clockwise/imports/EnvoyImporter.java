@@ -1,19 +1,22 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.imports.Tree.Field;
-import dev.clockwise.imports.Tree.Mapping;
-import dev.clockwise.imports.Tree.Sequence;
+import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.document.Value.Sequence;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The clusters of Envoy, in its configuration, in a list of resources, or alone; in YAML or JSON. */
-final class EnvoyImporter implements Importer {
+final class EnvoyImporter {
 
-    private static final Pattern SIGN =
+    private static final Pattern TYPICAL =
             Pattern.compile("\\b(lb_policy|lbPolicy|load_assignment|loadAssignment|load_balancing_policy"
                     + "|static_resources|lb_endpoints)\"?\\s*:");
 
@@ -27,112 +30,61 @@ final class EnvoyImporter implements Importer {
             "ringHashLbConfig",
             "maglevLbConfig",
             "commonLbConfig",
-            "loadAssignment",
-            "lbSubsetConfig",
-            "outlierDetection");
+            "loadAssignment");
 
-    /** Settings of a cluster that place no key while its endpoints are up. */
-    private static final Set<String> IDLE = Set.of(
-            "altStatName",
-            "circuitBreakers",
-            "cleanupInterval",
-            "closeConnectionsOnHostHealthFailure",
-            "commonHttpProtocolOptions",
-            "connectTimeout",
-            "connectionPoolPerDownstreamConnection",
-            "dnsFailureRefreshRate",
-            "dnsJitter",
-            "dnsLookupFamily",
-            "dnsRefreshRate",
-            "dnsResolutionConfig",
-            "dnsResolvers",
-            "edsClusterConfig",
-            "filters",
-            "healthChecks",
-            "http2ProtocolOptions",
-            "httpProtocolOptions",
-            "ignoreHealthOnHostRemoval",
-            "leastRequestLbConfig",
-            "lrsReportEndpointMetrics",
-            "lrsServer",
-            "maxRequestsPerConnection",
-            "metadata",
-            "originalDstLbConfig",
-            "perConnectionBufferLimitBytes",
-            "preconnectPolicy",
-            "protocolSelection",
-            "respectDnsTtl",
-            "roundRobinLbConfig",
-            "trackClusterStats",
-            "trackTimeoutBudgets",
-            "transportSocket",
-            "transportSocketMatches",
-            "typedDnsResolverConfig",
-            "typedExtensionProtocolOptions",
-            "upstreamBindConfig",
-            "upstreamConfig",
-            "upstreamConnectionOptions",
-            "upstreamHttpProtocolOptions",
-            "useTcpForDnsLookups",
-            "waitForWarmOnInit");
+    /** The settings that move keys and that a topology cannot express, each with its effect. */
+    private static final Map<String, String> MOVES_KEYS = Map.of(
+            "lbSubsetConfig", "requests with metadata go to a part of the endpoints",
+            "outlierDetection", "while an endpoint is ejected, Envoy places its keys over the others",
+            "clusterType", "an extension decides which endpoints there are",
+            "namedEndpoints", "it may name more endpoints",
+            "loadBalancerEndpoints", "it may name more endpoints",
+            "ledsClusterLocalityConfig", "it may name more endpoints");
 
-    @Override
-    public String name() {
-        return "envoy";
+    private EnvoyImporter() {}
+
+    static boolean recognizes(Source source) {
+        return TYPICAL.matcher(source.text()).find();
     }
 
-    @Override
-    public String words() {
-        return "the clusters of Envoy";
-    }
-
-    @Override
-    public boolean recognizes(Source source) {
-        return SIGN.matcher(source.text()).find();
-    }
-
-    @Override
-    public List<Pool> read(Source source) {
+    static List<Pool> read(Source source) {
         boolean json = source.text().stripLeading().startsWith("{")
                 || source.text().stripLeading().startsWith("[");
-        Tree root = json ? JsonTree.read(source) : YamlTree.read(source);
+        Value root = json ? source.json() : source.yaml();
         List<Pool> pools = new ArrayList<>();
-        List<String> names = new ArrayList<>();
-        for (Tree cluster : clusters(root)) {
+        Set<String> names = new HashSet<>();
+        for (Value cluster : clusters(root)) {
             Pool pool = pool(cluster.mapping("a cluster"));
-            if (names.contains(pool.name())) {
-                throw cluster.spot().fault("cluster " + Quoted.of(pool.name()) + " was given twice");
+            if (!names.add(pool.name())) {
+                throw cluster.place().error("cluster " + Shown.quoted(pool.name()) + " was given twice");
             }
-            names.add(pool.name());
             pools.add(pool);
         }
         return pools;
     }
 
-    private static List<Tree> clusters(Tree root) {
+    private static List<Value> clusters(Value root) {
         if (root instanceof Sequence list) {
             return list.items();
         }
         Mapping top = root.mapping("a configuration");
-        Tree statics = Fields.find(top, "static_resources");
-        Tree clusters = statics == null
-                ? Fields.first(top, "clusters", "resources")
+        Value statics = Fields.find(top, "static_resources");
+        Value clusters = statics == null
+                ? top.find(top.find("clusters") == null ? "resources" : "clusters")
                 : Fields.find(statics.mapping("static_resources"), "clusters");
         if (clusters != null) {
-            return clusters.list("clusters");
+            return clusters.sequence("clusters").items();
         }
         return Fields.find(top, "load_assignment") == null ? List.of() : List.of(top);
     }
 
     private static Pool pool(Mapping cluster) {
-        Tree name = Fields.find(cluster, "name");
+        Value name = Fields.find(cluster, "name");
         if (name == null) {
-            throw cluster.spot().fault("a cluster must have a name (had none)");
+            throw cluster.place().error("a cluster must have a name (had none)");
         }
-        Pool pool = new Pool(name.word("name").text(), cluster.spot());
-        Fields.leave(pool, cluster, READ, IDLE);
-        warn(pool, cluster, "lb_subset_config", "requests with metadata go to a part of the endpoints");
-        warn(pool, cluster, "outlier_detection", "while an endpoint is ejected, Envoy places its keys over the others");
+        Pool pool = new Pool(Word.of(name, "name").text(), cluster.place());
+        leaveOut(pool, cluster, READ);
         EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster);
         if (policy != null) {
             new EnvoyEndpoints(pool, policy, type(cluster)).addAll(cluster);
@@ -140,15 +92,20 @@ final class EnvoyImporter implements Importer {
         return pool;
     }
 
-    private static void warn(Pool pool, Mapping cluster, String name, String why) {
-        Field field = Fields.field(cluster, name);
-        if (field != null) {
-            pool.warn(field.name().spot(), field.name().text() + " was left out: " + why);
+    /** Reports the fields that are not read: a warning for each that moves keys, one note for the rest. */
+    static void leaveOut(Pool pool, @Nullable Mapping mapping, Set<String> read) {
+        for (Word name : Fields.unread(mapping, read)) {
+            String effect = MOVES_KEYS.get(Fields.camel(name.text()));
+            if (effect == null) {
+                pool.ignore(name);
+            } else {
+                pool.warn(name.place(), name.text() + " was left out: " + effect);
+            }
         }
     }
 
     private static String type(Mapping cluster) {
-        @Nullable Tree type = Fields.find(cluster, "type");
-        return type == null ? "STATIC" : type.word("type").text().toUpperCase(Locale.ROOT);
+        @Nullable Value type = Fields.find(cluster, "type");
+        return type == null ? "STATIC" : Word.of(type, "type").text().toUpperCase(Locale.ROOT);
     }
 }

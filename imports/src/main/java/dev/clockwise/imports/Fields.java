@@ -1,11 +1,12 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.imports.Tree.Field;
-import dev.clockwise.imports.Tree.Mapping;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Fields of protocol buffers, which may be spelled {@code like_this} or {@code likeThis}. */
+/** Finds optional fields of Envoy and mcrouter. A name may be spelled {@code like_this} or {@code likeThis}. */
 final class Fields {
 
     private Fields() {}
@@ -24,54 +25,32 @@ final class Fields {
         return camel.toString();
     }
 
-    /** Tells a pool of the fields of a mapping that are not read: those of no key, and those that are not known. */
-    static void leave(Pool pool, @Nullable Mapping mapping, Set<String> read, Set<String> idle) {
-        if (mapping == null) {
-            return;
-        }
-        for (Field field : mapping.fields().values()) {
-            String name = camel(field.name().text());
-            if (idle.contains(name)) {
-                pool.idle(field.name());
-            } else if (!read.contains(name)) {
-                pool.unknown(field.name());
-            }
-        }
-    }
-
-    /** A field in either spelling; null where there is none. */
-    static @Nullable Field field(Mapping mapping, String name) {
-        Field found = mapping.fields().get(name);
-        return found == null ? mapping.fields().get(camel(name)) : found;
+    /** The names of the fields that are not among {@code read}, which are spelled {@code likeThis}. */
+    static List<Word> unread(@Nullable Mapping mapping, Set<String> read) {
+        return mapping == null
+                ? List.of()
+                : mapping.fields().entrySet().stream()
+                        .filter(field -> !read.contains(camel(field.getKey())))
+                        .map(field -> new Word(field.getKey(), field.getValue().name()))
+                        .toList();
     }
 
     /** The value of a field in either spelling; null where there is none. */
-    static @Nullable Tree find(Mapping mapping, String name) {
-        Field found = field(mapping, name);
-        return found == null ? null : found.value();
-    }
-
-    /** The value of the first of these fields that there is; null where there is none. */
-    static @Nullable Tree first(Mapping mapping, String... names) {
-        for (String name : names) {
-            Tree found = find(mapping, name);
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
+    static @Nullable Value find(Mapping mapping, String name) {
+        Value found = mapping.find(name);
+        return found == null ? mapping.find(camel(name)) : found;
     }
 
     /** The mapping in a field; null where there is none. */
     static @Nullable Mapping mapping(@Nullable Mapping mapping, String name) {
-        Tree found = mapping == null ? null : find(mapping, name);
+        Value found = mapping == null ? null : find(mapping, name);
         return found == null ? null : found.mapping(name);
     }
 
     /** The word in a field; null where there is none. */
     static @Nullable Word word(@Nullable Mapping mapping, String name) {
-        Tree found = mapping == null ? null : find(mapping, name);
-        return found == null ? null : found.word(name);
+        Value found = mapping == null ? null : find(mapping, name);
+        return found == null ? null : Word.of(found, name);
     }
 
     /** Whether a field is there and says true. */

@@ -1,7 +1,8 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.Node;
-import dev.clockwise.imports.HaproxySettings.ServerWords;
+import dev.clockwise.imports.HaproxySettings.ServerOptions;
+import dev.clockwise.topology.document.Shown;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code backend} and {@code listen} sections of HAProxy. */
-final class HaproxyImporter implements Importer {
+final class HaproxyImporter {
 
     private static final Pattern SECTION = Pattern.compile("[ \\t]*(backend|listen)[ \\t]+[^\\s;{}=:]+([ \\t].*)?");
     private static final Pattern SERVER = Pattern.compile("[ \\t]*server(-template)?[ \\t]+\\S+[ \\t]+[^;]*");
@@ -47,23 +48,13 @@ final class HaproxyImporter implements Importer {
     private static final Pattern TEMPLATE = Pattern.compile("(?:(\\d{1,7})-)?(\\d{1,7})");
     private static final int MOST_OF_A_TEMPLATE = 100_000;
 
-    @Override
-    public String name() {
-        return "haproxy";
-    }
+    private HaproxyImporter() {}
 
-    @Override
-    public String words() {
-        return "the backends of HAProxy";
-    }
-
-    @Override
-    public boolean recognizes(Source source) {
+    static boolean recognizes(Source source) {
         return source.hasLine(SECTION) && source.hasLine(SERVER);
     }
 
-    @Override
-    public List<Pool> read(Source source) {
+    static List<Pool> read(Source source) {
         return new Reading(source).pools();
     }
 
@@ -101,8 +92,8 @@ final class HaproxyImporter implements Importer {
                 } else if (first.text().startsWith(".")) {
                     takeCondition(first);
                 } else if (!begun) {
-                    throw first.fault("a configuration of HAProxy must begin with a section such as backend (was "
-                            + Quoted.of(first.text()) + ")");
+                    throw first.error("a configuration of HAProxy must begin with a section such as backend (was "
+                            + Shown.quoted(first.text()) + ")");
                 } else if (pool != null || inDefaults) {
                     take(words);
                     if (PLACING.contains(first.text())) {
@@ -117,7 +108,7 @@ final class HaproxyImporter implements Importer {
         private void takeCondition(Word word) {
             boolean decides = pool != null || inDefaults;
             if (decides && Set.of(".if", ".elif", ".else", ".endif").contains(word.text())) {
-                throw word.fault(
+                throw word.error(
                         word.text() + " cannot be decided here: leave the lines that hold, without conditions");
             }
         }
@@ -144,24 +135,24 @@ final class HaproxyImporter implements Importer {
                 return;
             }
             if (words.size() < 2) {
-                throw words.get(0).fault(section + " must have a name (had none)");
+                throw words.get(0).error(section + " must have a name (had none)");
             }
             Word name = words.get(1);
             if (!names.add(name.text())) {
-                throw name.fault("section " + Quoted.of(name.text()) + " was given twice");
+                throw name.error("section " + Shown.quoted(name.text()) + " was given twice");
             }
-            pool = new Pool(name.text(), name.spot());
+            pool = new Pool(name.text(), name.place());
         }
 
         private HaproxySettings base(List<Word> words, int from) {
             if (from + 1 == words.size()) {
                 throw words.get(from)
-                        .fault("from must stand before the name of a defaults section (was the end of the line)");
+                        .error("from must stand before the name of a defaults section (was the end of the line)");
             }
             Word base = words.get(from + 1);
             HaproxySettings found = named.get(base.text());
             if (found == null) {
-                throw base.fault("no defaults section above is named " + Quoted.of(base.text()));
+                throw base.error("no defaults section above is named " + Shown.quoted(base.text()));
             }
             return found;
         }
@@ -194,7 +185,7 @@ final class HaproxyImporter implements Importer {
                 case "default-server" -> settings.server.take(words.subList(1, words.size()), settings);
                 case "server" -> addServer(words);
                 case "server-template" -> addTemplate(words);
-                default -> settings.leave(words);
+                default -> settings.leaveOut(words);
             }
         }
 
@@ -202,34 +193,34 @@ final class HaproxyImporter implements Importer {
         private void override(Word setting) {
             Word before = given.put(setting.text(), setting);
             if (before != null) {
-                settings.leave(told -> told.overridden(setting, before));
+                settings.leaveOut(told -> told.overridden(setting, before));
             }
         }
 
         private void leaveVariable(Word variable) {
-            settings.leave(told -> told.note(
-                    variable.spot(),
-                    "the environment variable " + Quoted.name(variable.text())
+            settings.leaveOut(told -> told.note(
+                    variable.place(),
+                    "the environment variable " + Shown.cut(variable.text())
                             + " stands as it is spelled, for its value is not known here"));
         }
 
         private void addServer(List<Word> words) {
             if (pool == null) {
-                throw words.get(0).fault("a server must stand in a backend or listen section");
+                throw words.get(0).error("a server must stand in a backend or listen section");
             }
             if (words.size() < 3) {
-                throw words.get(0).fault("a server must have a name and an address (was cut short)");
+                throw words.get(0).error("a server must have a name and an address (was cut short)");
             }
             servers.add(server(words.get(1), words.get(1).text(), words));
         }
 
         private void addTemplate(List<Word> words) {
             if (pool == null) {
-                throw words.get(0).fault("a server-template must stand in a backend or listen section");
+                throw words.get(0).error("a server-template must stand in a backend or listen section");
             }
             if (words.size() < 4) {
                 throw words.get(0)
-                        .fault("a server-template must have a prefix, a number and an address (was cut short)");
+                        .error("a server-template must have a prefix, a number and an address (was cut short)");
             }
             Matcher range = TEMPLATE.matcher(words.get(2).text());
             if (!range.matches()) {
@@ -241,23 +232,23 @@ final class HaproxyImporter implements Importer {
                 throw words.get(2).isNot("how many servers a template makes", "1 to " + MOST_OF_A_TEMPLATE);
             }
             pool.warn(
-                    words.get(0).spot(),
+                    words.get(0).place(),
                     "servers of a template are there as far as DNS names them; all are taken to be there");
             List<Word> rest = new ArrayList<>(words);
             rest.remove(2);
             for (int i = first; i <= last; i++) {
                 HaproxyServer server = server(words.get(1), words.get(1).text() + i, rest);
                 if (i > first) {
-                    server.words().id = null; // HAProxy gives an id to the first of a template only
+                    server.options().id = null; // HAProxy gives an id to the first of a template only
                 }
                 servers.add(server);
             }
         }
 
         private HaproxyServer server(Word at, String name, List<Word> words) {
-            ServerWords own = new ServerWords(settings.server);
+            ServerOptions own = new ServerOptions(settings.server);
             own.take(words.subList(3, words.size()), settings);
-            return new HaproxyServer(at.spot(), name, words.get(2), own);
+            return new HaproxyServer(at.place(), name, words.get(2), own);
         }
 
         private void end() {
@@ -267,11 +258,11 @@ final class HaproxyImporter implements Importer {
             }
             pools.add(ended);
             settings.tellOfLeftOut(ended);
-            HaproxyRule.place(ended, settings, servers);
+            HaproxyRule.chooseRule(ended, settings, servers);
             servers.forEach(server -> addNode(ended, server));
-            if (settings.cookie != null && servers.stream().anyMatch(server -> server.words().cookie)) {
+            if (settings.cookie != null && servers.stream().anyMatch(server -> server.options().cookie)) {
                 ended.warn(
-                        settings.cookie.spot(),
+                        settings.cookie.place(),
                         "cookie was left out: a request that has it goes to its server, whatever the hash");
             }
         }
@@ -280,28 +271,28 @@ final class HaproxyImporter implements Importer {
             if (pool.isRefused()) {
                 return;
             }
-            ServerWords words = server.words();
+            ServerOptions options = server.options();
             long weight = weight(pool, server);
-            Node node = server.spot()
+            Node node = server.place()
                     .check(() -> Node.of(server.name())
                             .withAddress(server.address().text())
                             .withWeight(weight));
-            if (words.id != null) {
-                node = node.withAttribute("serverId", Long.toString(words.id.integer("id", 1, Integer.MAX_VALUE)));
+            if (options.id != null) {
+                node = node.withAttribute("serverId", Long.toString(options.id.integer("id", 1, Integer.MAX_VALUE)));
             }
-            pool.node(server.spot(), keyed(pool, server, node));
+            pool.node(server.place(), keyed(pool, server, node));
         }
 
         /** The node with what its points are made from. */
         private static Node keyed(Pool pool, HaproxyServer server, Node node) {
-            Word key = server.words().hashKey;
+            Word key = server.options().hashKey;
             if (key == null || key.text().startsWith("id")) {
                 return node;
             }
-            Word guid = server.words().guid;
+            Word guid = server.options().guid;
             Matcher address = IPV4.matcher(server.address().text());
             if (key.is("guid") && guid != null) {
-                return server.spot().check(() -> node.withAttribute("guid", guid.text()));
+                return server.place().check(() -> node.withAttribute("guid", guid.text()));
             }
             boolean port = key.is("addr-port");
             if (!key.is("guid") && address.matches() && (!port || address.group(2) != null)) {
@@ -310,30 +301,30 @@ final class HaproxyImporter implements Importer {
                         "server", address.group(2) == null ? octets : octets + ":" + address.group(2));
             }
             pool.refuse(
-                    key.spot(),
+                    key.place(),
                     "hash-key " + key.text() + " needs "
                             + (key.is("guid") ? "a guid" : port ? "an IPv4 address and a port" : "an IPv4 address")
-                            + " of server " + Quoted.of(server.name()));
+                            + " of server " + Shown.quoted(server.name()));
             return node;
         }
 
         private static long weight(Pool pool, HaproxyServer server) {
-            ServerWords words = server.words();
-            if (words.agent != null) {
-                pool.warn(words.agent.spot(), "agent-check was left out: the agent may give the server another weight");
+            ServerOptions options = server.options();
+            if (options.agent != null) {
+                pool.warn(options.agent.place(), "agent-check was left out: the agent may give the server another weight");
             }
-            String name = Quoted.of(server.name());
-            if (words.backup) {
+            String name = Shown.quoted(server.name());
+            if (options.backup) {
                 pool.note(
-                        server.spot(),
+                        server.place(),
                         "backup server " + name + " weighs 0 here: it gets keys only while no other is up");
                 return 0;
             }
-            if (words.disabled) {
-                pool.note(server.spot(), "server " + name + " weighs 0 here: it is disabled");
+            if (options.disabled) {
+                pool.note(server.place(), "server " + name + " weighs 0 here: it is disabled");
                 return 0;
             }
-            return words.weight;
+            return options.weight;
         }
     }
 }

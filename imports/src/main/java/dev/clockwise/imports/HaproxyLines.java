@@ -1,5 +1,7 @@
 package dev.clockwise.imports;
 
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Place;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,15 +17,15 @@ final class HaproxyLines {
     private final Source source;
     private final int line;
     private final String row;
-    private final Columns columns;
     private final List<Word> variables = new ArrayList<>();
     private int index;
+    private int counted;
+    private int column = 1;
 
     private HaproxyLines(Source source, int line) {
         this.source = source;
         this.line = line;
         this.row = source.lines().get(line - 1);
-        this.columns = new Columns(row);
     }
 
     /**
@@ -37,7 +39,7 @@ final class HaproxyLines {
     /**
      * The words of a line.
      *
-     * @throws ImportFault if a quote is open at its end
+     * @throws DocumentException if a quote is open at its end
      */
     static Line of(Source source, int line) {
         HaproxyLines reading = new HaproxyLines(source, line);
@@ -58,21 +60,21 @@ final class HaproxyLines {
     }
 
     private Word word() {
-        Spot spot = spot(index);
+        Place place = place(index);
         StringBuilder word = new StringBuilder();
         while (index < row.length() && !isSpace(row.charAt(index)) && row.charAt(index) != '#') {
             char c = row.charAt(index++);
             switch (c) {
                 case '\\' -> unescape(word);
-                case '"', '\'' -> readQuoted(word, c, spot);
+                case '"', '\'' -> readQuoted(word, c, place);
                 default -> word.append(c);
             }
         }
-        return new Word(word.toString(), spot);
+        return new Word(word.toString(), place);
     }
 
-    private void readQuoted(StringBuilder word, char quote, Spot of) {
-        Spot start = spot(index - 1);
+    private void readQuoted(StringBuilder word, char quote, Place of) {
+        Place start = place(index - 1);
         while (index < row.length() && row.charAt(index) != quote) {
             if (quote == '"') {
                 findVariable(of);
@@ -85,13 +87,13 @@ final class HaproxyLines {
             }
         }
         if (index == row.length()) {
-            throw start.fault("a quoted text must end with " + quote + " (was the end of the line)");
+            throw start.error("a quoted text must end with " + quote + " (was the end of the line)");
         }
         index++;
     }
 
     /** HAProxy puts the value of an environment variable in its place, between these quotes only. */
-    private void findVariable(Spot of) {
+    private void findVariable(Place of) {
         Matcher variable = VARIABLE.matcher(row).region(index, row.length());
         if (variable.lookingAt()) {
             variables.add(new Word(variable.group(), of));
@@ -118,17 +120,20 @@ final class HaproxyLines {
                 && HEX.indexOf(row.charAt(index)) >= 0
                 && HEX.indexOf(row.charAt(index + 1)) >= 0;
         if (!two) {
-            throw spot(index - 2).fault("\\x must stand before two hexadecimal digits");
+            throw place(index - 2).error("\\x must stand before two hexadecimal digits");
         }
         word.append((char) Integer.parseInt(row, index, index + 2, 16));
         index += 2;
     }
 
-    private Spot spot(int at) {
-        return source.spot(line, columns.of(at));
+    /** Calls must go from left to right, so that each character is counted once. */
+    private Place place(int at) {
+        column += row.codePointCount(counted, at);
+        counted = at;
+        return source.place(line, column);
     }
 
     private static boolean isSpace(char c) {
-        return c == ' ' || c == '\t' || c == '\f';
+        return c == ' ' || c == '\t';
     }
 }

@@ -1,4 +1,6 @@
 package dev.clockwise.imports;
 
-/** A server of HAProxy: its name, the address as spelled, and what else it says. */
-record HaproxyServer(Spot spot, String name, Word address, HaproxySettings.ServerWords words) {}
+import dev.clockwise.topology.document.Place;
+
+/** A server of HAProxy: its name, the address as spelled, and its options. */
+record HaproxyServer(Place place, String name, Word address, HaproxySettings.ServerOptions options) {}

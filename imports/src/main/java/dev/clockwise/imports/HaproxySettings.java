@@ -1,5 +1,6 @@
 package dev.clockwise.imports;
 
+import dev.clockwise.topology.document.Shown;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,118 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class HaproxySettings {
 
-    /** Words after a server that stand alone. */
-    private static final Set<String> FLAGS = Set.of(
-            "agent-check",
-            "allow-0rtt",
-            "check",
-            "check-reuse-pool",
-            "check-send-proxy",
-            "check-sni-auto",
-            "check-ssl",
-            "check-via-socks4",
-            "enabled",
-            "non-stick",
-            "renegotiate",
-            "send-proxy",
-            "send-proxy-v2",
-            "send-proxy-v2-ssl",
-            "send-proxy-v2-ssl-cn",
-            "sni-auto",
-            "ssl",
-            "ktls",
-            "ssl-reuse",
-            "stick",
-            "strict-maxconn",
-            "tfo",
-            "tls-tickets");
-
-    /** Words after a server that have another after them, and place no key. */
-    private static final Set<String> VALUES = Set.of(
-            "addr",
-            "agent-addr",
-            "agent-inter",
-            "agent-port",
-            "agent-send",
-            "alpn",
-            "ca-file",
-            "cc",
-            "check-alpn",
-            "check-pool-conn-name",
-            "check-proto",
-            "check-sni",
-            "ciphers",
-            "ciphersuites",
-            "client-sigalgs",
-            "cookie",
-            "crl-file",
-            "crt",
-            "curves",
-            "downinter",
-            "error-limit",
-            "fall",
-            "fastinter",
-            "healthcheck",
-            "idle-ping",
-            "init-addr",
-            "init-state",
-            "inter",
-            "log-bufsize",
-            "log-proto",
-            "max-reuse",
-            "maxconn",
-            "maxqueue",
-            "minconn",
-            "namespace",
-            "npn",
-            "observe",
-            "on-error",
-            "on-marked-down",
-            "on-marked-up",
-            "pool-conn-name",
-            "pool-low-conn",
-            "pool-max-conn",
-            "pool-purge-delay",
-            "port",
-            "proto",
-            "proxy-v2-options",
-            "redir",
-            "resolve-net",
-            "resolve-opts",
-            "resolve-prefer",
-            "resolvers",
-            "rise",
-            "shard",
-            "sigalgs",
-            "slowstart",
-            "sni",
-            "socks4",
-            "source",
-            "usesrc",
-            "interface",
-            "quic-cc-algo",
-            "ssl-max-ver",
-            "ssl-min-ver",
-            "tcp-md5sig",
-            "tcp-ut",
-            "track",
-            "verify",
-            "verifyhost",
-            "ws");
-
-    /** Words of no key that begin with no- or force- and have no other form. */
-    private static final Set<String> NEGATED = Set.of(
-            "force-sslv3",
-            "force-tlsv10",
-            "force-tlsv11",
-            "force-tlsv12",
-            "force-tlsv13",
-            "no-sslv3",
-            "no-tlsv10",
-            "no-tlsv11",
-            "no-tlsv12",
-            "no-tlsv13",
-            "no-verifyhost");
+    /** A free name follows these options of a server. So {@code track backup} does not make a backup server. */
+    private static final Set<String> BEFORE_A_NAME = Set.of(
+            "addr", "agent-addr", "agent-send", "check-sni", "cookie", "interface", "namespace", "resolvers", "track", "verifyhost");
 
     /** Words that the topology says. */
     private static final Set<String> TAKEN =
@@ -146,7 +38,7 @@ final class HaproxySettings {
     Word cookie;
 
     /** What holds for servers that do not say otherwise. */
-    ServerWords server = new ServerWords();
+    ServerOptions server = new ServerOptions();
 
     /** What was left out of the section and of its defaults. */
     private final List<Consumer<Pool>> leftOut = new ArrayList<>();
@@ -162,18 +54,18 @@ final class HaproxySettings {
         hashType = other.hashType;
         balanceFactor = other.balanceFactor;
         cookie = other.cookie;
-        server = new ServerWords(other.server);
+        server = new ServerOptions(other.server);
         leftOut.addAll(other.leftOut);
         lines.addAll(other.lines);
     }
 
-    /** Something was left out of which each pool of this section tells. */
-    void leave(Consumer<Pool> telling) {
+    /** Keeps a remark for every pool that uses this section. */
+    void leaveOut(Consumer<Pool> telling) {
         leftOut.add(telling);
     }
 
     /** A line was left out. */
-    void leave(List<Word> line) {
+    void leaveOut(List<Word> line) {
         lines.add(line);
     }
 
@@ -184,7 +76,7 @@ final class HaproxySettings {
     }
 
     /** What stands after the address of a server, or in default-server. */
-    static final class ServerWords {
+    static final class ServerOptions {
 
         long weight = 1;
         boolean backup;
@@ -203,9 +95,9 @@ final class HaproxySettings {
         @Nullable
         Word agent;
 
-        ServerWords() {}
+        ServerOptions() {}
 
-        ServerWords(ServerWords other) {
+        ServerOptions(ServerOptions other) {
             weight = other.weight;
             backup = other.backup;
             disabled = other.disabled;
@@ -214,14 +106,14 @@ final class HaproxySettings {
             agent = other.agent;
         }
 
-        /** Takes words in; those that place no key, and those that are not known, are left out of the section. */
+        /** Reads the options that move keys, and notes the line of all others. */
         void take(List<Word> words, HaproxySettings section) {
             Map<String, Word> given = new HashMap<>();
             for (int i = 0; i < words.size(); i++) {
                 Word word = words.get(i);
                 Word before = given.put(word.text(), word);
                 if (before != null && TAKEN.contains(word.text())) {
-                    section.leave(pool -> pool.overridden(word, before));
+                    section.leaveOut(pool -> pool.overridden(word, before));
                 }
                 switch (word.text()) {
                     case "weight" -> weight = value(words, ++i).integer("weight", 0, 256);
@@ -231,46 +123,22 @@ final class HaproxySettings {
                     case "backup" -> backup = true;
                     case "no-backup" -> backup = false;
                     case "disabled" -> disabled = true;
-                    case "enabled" -> disabled = false;
-                    case "no-disabled" -> disabled = false;
-                    default -> i += leave(words.subList(i, words.size()), section);
+                    case "enabled", "no-disabled" -> disabled = false;
+                    case "agent-check" -> agent = word;
+                    default -> {
+                        cookie |= word.is("cookie");
+                        i += BEFORE_A_NAME.contains(word.text()) ? 1 : 0;
+                        // The word is not shown: it may be the value of an option, and secret.
+                        section.leaveOut(pool -> pool.ignore(word.place(), "other options of servers"));
+                    }
                 }
             }
-        }
-
-        /** How many words go with the first, which places no key or is not known. */
-        private int leave(List<Word> words, HaproxySettings section) {
-            Word word = words.get(0);
-            String text = word.text();
-            if (text.equals("agent-check")) {
-                agent = word;
-            }
-            cookie |= text.equals("cookie");
-            if (isKnown(text)) {
-                section.leave(pool -> pool.idle(word));
-                return VALUES.contains(text) ? 1 : 0;
-            }
-            section.leave(pool -> pool.unknown(word));
-            int values = 1;
-            while (values < words.size() && !isTaken(words.get(values).text())) {
-                values++;
-            }
-            return values - 1;
-        }
-
-        private static boolean isTaken(String text) {
-            return TAKEN.contains(text) || isKnown(text);
-        }
-
-        private static boolean isKnown(String text) {
-            String plain = text.startsWith("no-") ? text.substring(3) : text;
-            return VALUES.contains(text) || FLAGS.contains(plain) || NEGATED.contains(text);
         }
 
         private static Word value(List<Word> words, int index) {
             if (index >= words.size()) {
                 throw words.get(index - 1)
-                        .fault(Quoted.of(words.get(index - 1).text())
+                        .error(Shown.quoted(words.get(index - 1).text())
                                 + " must stand before a value (was the end of the line)");
             }
             return words.get(index);

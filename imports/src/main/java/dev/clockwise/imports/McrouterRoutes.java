@@ -1,9 +1,11 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.imports.Tree.Field;
-import dev.clockwise.imports.Tree.Mapping;
-import dev.clockwise.imports.Tree.Scalar;
-import dev.clockwise.imports.Tree.Sequence;
+import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.document.Value.Scalar;
+import dev.clockwise.topology.document.Value.Sequence;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,15 +30,15 @@ final class McrouterRoutes {
      * @param unread the mappings whose other fields nothing was made of
      */
     record Use(
-            Spot spot,
+            Place place,
             @Nullable Word function,
             @Nullable Word salt,
-            @Nullable Tree weights,
-            @Nullable Tree tags,
+            @Nullable Value weights,
+            @Nullable Value tags,
             List<Mapping> unread) {
 
-        Use(Spot spot, @Nullable Word function, List<Mapping> unread) {
-            this(spot, function, null, null, null, unread);
+        Use(Place place, @Nullable Word function, List<Mapping> unread) {
+            this(place, function, null, null, null, unread);
         }
 
         private boolean agrees(Use other) {
@@ -56,7 +58,7 @@ final class McrouterRoutes {
             Set.of("type", "pool", "hash", "children", "hashFunc", "salt", "weights", "tags", "name");
 
     /** Fields of routes to a pool that place no key. */
-    private static final Set<String> IDLE = Set.of(
+    private static final Set<String> HARMLESS = Set.of(
             "asynclog", "dynamicStats", "maxOutstanding", "priority", "rates", "shadowPolicy", "shadows", "slowWarmup");
 
     private final Map<String, List<Use>> uses = new LinkedHashMap<>();
@@ -67,7 +69,7 @@ final class McrouterRoutes {
     /** Reads all routes of a configuration. */
     void read(Mapping root) {
         for (String name : List.of("route", "routes", "named_handles")) {
-            Tree tree = root.find(name);
+            Value tree = root.find(name);
             if (tree != null) {
                 routed = true;
                 visit(tree);
@@ -86,31 +88,42 @@ final class McrouterRoutes {
         List<Use> found = uses.getOrDefault(name.text(), List.of());
         if (!others.isEmpty()) {
             pool.note(
-                    name.spot(),
+                    name.place(),
                     "routes around the pools were left out, which decide the pools that a request goes to: "
-                            + Quoted.list(List.copyOf(others), 8));
+                            + Shown.list(List.copyOf(others), 8));
         }
         if (found.isEmpty()) {
             if (routed) {
-                pool.refuse(name.spot(), "no PoolRoute or HashRoute uses it");
+                pool.refuse(name.place(), "no PoolRoute or HashRoute uses it");
                 return null;
             }
-            pool.note(name.spot(), "no route is here: the pool is taken to be used by PoolRoute");
-            return new Use(name.spot(), null, List.of());
+            pool.note(name.place(), "no route is here: the pool is taken to be used by PoolRoute");
+            return new Use(name.place(), null, List.of());
         }
         for (Use use : found) {
             if (!use.agrees(found.get(0))) {
-                pool.warn(use.spot, "the pool is used with another hash or salt here, which was left out");
+                pool.warn(use.place, "the pool is used with another hash or salt here, which was left out");
             }
         }
-        found.get(0).unread.forEach(mapping -> Fields.leave(pool, mapping, READ, IDLE));
+        found.get(0).unread.forEach(mapping -> leaveOut(pool, mapping, READ, HARMLESS));
         return found.get(0);
     }
 
-    private void visit(Tree tree) {
+    /** Reports the fields that are not read: one note for the harmless ones, a warning for each other. */
+    static void leaveOut(Pool pool, Mapping mapping, Set<String> read, Set<String> harmless) {
+        for (Word name : Fields.unread(mapping, read)) {
+            if (harmless.contains(Fields.camel(name.text()))) {
+                pool.ignore(name);
+            } else {
+                pool.unknown(name);
+            }
+        }
+    }
+
+    private void visit(Value tree) {
         if (tree instanceof Scalar scalar) {
             if (scalar.quoted()) {
-                visitText(scalar.word());
+                visitText(Word.of(scalar));
             }
         } else if (tree instanceof Sequence list) {
             list.items().forEach(this::visit);
@@ -125,11 +138,11 @@ final class McrouterRoutes {
         for (int i = 0; i < parts.length - 1; i++) {
             boolean last = i == parts.length - 2;
             if (parts[i].equals("PoolRoute") && last) {
-                add(parts[i + 1], new Use(word.spot(), null, List.of()));
+                add(parts[i + 1], new Use(word.place(), null, List.of()));
                 return;
             }
             if (parts[i].equals("HashRoute") && i == parts.length - 3 && parts[i + 1].equals("Pool")) {
-                add(parts[i + 2], new Use(word.spot(), new Word(CH3, word.spot()), List.of()));
+                add(parts[i + 2], new Use(word.place(), new Word(CH3, word.place()), List.of()));
                 return;
             }
             if (parts[i].endsWith("Route")) {
@@ -139,59 +152,59 @@ final class McrouterRoutes {
     }
 
     private void visitMapping(Mapping route) {
-        Word type = route.find("type") instanceof Scalar scalar ? scalar.word() : null;
+        Word type = route.find("type") instanceof Scalar scalar ? Word.of(scalar) : null;
         if (type != null && type.is("PoolRoute")) {
             addPoolRoute(route);
             return;
         }
         if (type != null && type.is("HashRoute")) {
-            Tree children = route.find("children");
-            if (children instanceof Scalar scalar && scalar.word().text().startsWith("Pool|")) {
+            Value children = route.find("children");
+            if (children instanceof Scalar scalar && scalar.text().startsWith("Pool|")) {
                 Use use = use(route, route);
-                Word function = use.function == null ? new Word(CH3, route.spot()) : use.function;
+                Word function = use.function == null ? new Word(CH3, route.place()) : use.function;
                 add(
-                        scalar.word().text().substring("Pool|".length()),
-                        new Use(use.spot, function, use.salt, use.weights, use.tags, use.unread));
+                        scalar.text().substring("Pool|".length()),
+                        new Use(use.place, function, use.salt, use.weights, use.tags, use.unread));
                 return;
             }
         }
         if (type != null) {
             others.add(type.text());
         }
-        for (Field field : route.fields().values()) {
-            if (!field.name().is("type")) {
+        route.fields().forEach((name, field) -> {
+            if (!name.equals("type")) {
                 visit(field.value());
             }
-        }
+        });
     }
 
     private void addPoolRoute(Mapping route) {
-        Tree pool = route.find("pool");
+        Value pool = route.find("pool");
         if (pool == null) {
-            throw route.spot().fault("a PoolRoute must have a pool (had none)");
+            throw route.place().error("a PoolRoute must have a pool (had none)");
         }
-        Word name = pool instanceof Mapping mapping ? named(mapping) : pool.word("pool");
+        Word name = pool instanceof Mapping mapping ? named(mapping) : Word.of(pool, "pool");
         if (pool instanceof Mapping mapping && mapping.find("servers") != null) {
             inline.put(name, mapping);
         }
-        Tree hash = route.find("hash");
+        Value hash = route.find("hash");
         Use use = hash instanceof Scalar scalar
-                ? new Use(scalar.spot(), scalar.word(), List.of(route))
-                : hash == null ? new Use(route.spot(), null, List.of(route)) : use(route, hash.mapping("hash"));
+                ? new Use(scalar.place(), Word.of(scalar), List.of(route))
+                : hash == null ? new Use(route.place(), null, List.of(route)) : use(route, hash.mapping("hash"));
         add(name.text(), use);
     }
 
     private static Word named(Mapping pool) {
-        Tree name = pool.find("name");
+        Value name = pool.find("name");
         if (name == null) {
-            throw pool.spot().fault("a pool in a route must have a name (had none)");
+            throw pool.place().error("a pool in a route must have a name (had none)");
         }
-        return name.word("name");
+        return Word.of(name, "name");
     }
 
     private static Use use(Mapping route, Mapping hash) {
         return new Use(
-                route.spot(),
+                route.place(),
                 Fields.word(hash, "hash_func"),
                 Fields.word(hash, "salt"),
                 hash.find("weights"),

@@ -5,6 +5,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Odds;
+import dev.clockwise.topology.document.Shown;
 import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
@@ -43,7 +44,7 @@ final class NarrowHash {
         String asked = most.ideal().toPercent(1);
         return Optional.of("the hash of keys has " + String.format(Locale.ROOT, "%,d", values) + " values on a ring of "
                 + hash.space()
-                + " positions, so that " + Quoted.of(most.node().id()) + " gets " + has
+                + " positions, so that " + Shown.quoted(most.node().id()) + " gets " + has
                 + " of all keys" + (has.equals(asked) ? "" : ", not " + asked)
                 + (none == 0 ? "" : ", which leaves none for " + none + " of " + active.size() + " servers") + " ("
                 + balance.method() + "): choose a hash as wide as the ring");

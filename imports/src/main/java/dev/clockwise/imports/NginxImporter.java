@@ -3,6 +3,7 @@ package dev.clockwise.imports;
 import dev.clockwise.Node;
 import dev.clockwise.imports.NginxStatements.End;
 import dev.clockwise.imports.NginxStatements.Statement;
+import dev.clockwise.topology.document.Shown;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,9 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code upstream} blocks of nginx, in a whole configuration or a part of one. */
-final class NginxImporter implements Importer {
+final class NginxImporter {
 
-    private static final Pattern SIGN =
+    private static final Pattern TYPICAL =
             Pattern.compile("([^#]*[\\s;{}])?upstream([ \\t]+[^\\s;{]+[ \\t]*(\\{.*)?|[ \\t]*\\{.*)");
     private static final Pattern NUMERIC =
             Pattern.compile("(unix:.*|\\[.*]|[0-9.]+)(:\\d+)?", Pattern.CASE_INSENSITIVE);
@@ -27,7 +28,7 @@ final class NginxImporter implements Importer {
             List.of("ip_hash", "least_conn", "least_time", "random", "fair", "consistent_hash");
 
     /** Settings that place no key. */
-    private static final Set<String> IDLE = Set.of(
+    private static final Set<String> HARMLESS = Set.of(
             "keepalive",
             "keepalive_requests",
             "keepalive_time",
@@ -38,23 +39,13 @@ final class NginxImporter implements Importer {
             "resolver_timeout",
             "zone");
 
-    @Override
-    public String name() {
-        return "nginx";
+    private NginxImporter() {}
+
+    static boolean recognizes(Source source) {
+        return source.hasLine(TYPICAL);
     }
 
-    @Override
-    public String words() {
-        return "the upstream blocks of nginx";
-    }
-
-    @Override
-    public boolean recognizes(Source source) {
-        return source.hasLine(SIGN);
-    }
-
-    @Override
-    public List<Pool> read(Source source) {
+    static List<Pool> read(Source source) {
         List<Pool> pools = new ArrayList<>();
         Set<String> names = new HashSet<>();
         Deque<Statement> open = new ArrayDeque<>();
@@ -63,15 +54,15 @@ final class NginxImporter implements Importer {
             switch (next.end()) {
                 case FILE -> {
                     if (!open.isEmpty()) {
-                        throw next.spot()
-                                .fault("the block of " + Quoted.of(open.peek().name()) + " in line "
-                                        + open.peek().spot().line() + " must end with } (was the end of the file)");
+                        throw next.place()
+                                .error("the block of " + Shown.quoted(open.peek().name()) + " in line "
+                                        + open.peek().place().line() + " must end with } (was the end of the file)");
                     }
                     return pools;
                 }
                 case CLOSES -> {
                     if (open.poll() == null) {
-                        throw next.spot().fault("a } must end a block (no block is open here)");
+                        throw next.place().error("a } must end a block (no block is open here)");
                     }
                 }
                 case OPENS -> {
@@ -92,25 +83,25 @@ final class NginxImporter implements Importer {
 
     private static Pool upstream(NginxStatements statements, Statement head, Set<String> names, boolean stream) {
         if (head.words().size() != 2) {
-            throw head.spot()
-                    .fault("upstream must have one name (had " + (head.words().size() - 1)
+            throw head.place()
+                    .error("upstream must have one name (had " + (head.words().size() - 1)
                             + "): write it as in upstream backend { … }");
         }
         Word name = head.words().get(1);
         if (!names.add(name.text())) {
-            throw name.fault("upstream " + Quoted.of(name.text()) + " was given twice");
+            throw name.error("upstream " + Shown.quoted(name.text()) + " was given twice");
         }
-        Pool pool = new Pool(name.text(), head.spot());
+        Pool pool = new Pool(name.text(), head.place());
         @Nullable Statement method = null;
         List<Statement> servers = new ArrayList<>();
         for (Statement next = statements.next(); next.end() != End.CLOSES; next = statements.next()) {
             if (next.end() != End.SIMPLE) {
-                throw next.spot()
-                        .fault("upstream " + Quoted.of(name.text())
+                throw next.place()
+                        .error("upstream " + Shown.quoted(name.text())
                                 + " must end with } and hold simple statements (was "
                                 + (next.end() == End.FILE
                                         ? "the end of the file"
-                                        : "the block " + Quoted.of(next.name()))
+                                        : "the block " + Shown.quoted(next.name()))
                                 + ")");
             }
             if (next.name().equals("hash") || METHODS.contains(next.name())) {
@@ -121,33 +112,33 @@ final class NginxImporter implements Importer {
             } else if (next.name().equals("server")) {
                 servers.add(next);
             } else {
-                leave(pool, next);
+                leaveOut(pool, next);
             }
         }
-        boolean consistent = place(pool, head, method, stream);
+        boolean consistent = chooseRule(pool, head, method, stream);
         servers.forEach(server -> addServer(pool, server, consistent));
         if (!pool.hasNodes()) {
             pool.refuse(
-                    head.spot(),
+                    head.place(),
                     servers.isEmpty() ? "it has no servers" : "it has no servers but backups, which nginx refuses");
         }
         return pool;
     }
 
-    private static void leave(Pool pool, Statement statement) {
+    private static void leaveOut(Pool pool, Statement statement) {
         String name = statement.name();
         switch (name) {
-            case "include" -> pool.warn(statement.spot(), "include was left out: the file that it names was not read");
+            case "include" -> pool.warn(statement.place(), "include was left out: the file that it names was not read");
             case "state" ->
-                pool.warn(statement.spot(), "state was left out: the servers are in the file that it names");
+                pool.warn(statement.place(), "state was left out: the servers are in the file that it names");
             case "sticky" ->
                 pool.warn(
-                        statement.spot(),
+                        statement.place(),
                         "sticky was left out: a request that belongs to a session goes to its server, whatever the"
                                 + " hash");
             default -> {
-                if (IDLE.contains(name)) {
-                    pool.idle(statement.words().get(0));
+                if (HARMLESS.contains(name)) {
+                    pool.ignore(statement.words().get(0));
                 } else {
                     pool.unknown(statement.words().get(0));
                 }
@@ -156,33 +147,33 @@ final class NginxImporter implements Importer {
     }
 
     /** Whether keys are placed on a ring. */
-    private static boolean place(Pool pool, Statement head, @Nullable Statement method, boolean stream) {
+    private static boolean chooseRule(Pool pool, Statement head, @Nullable Statement method, boolean stream) {
         if (method == null) {
-            pool.refuse(head.spot(), "without hash, nginx goes round the servers, so no key has one");
+            pool.refuse(head.place(), "without hash, nginx goes round the servers, so no key has one");
             return false;
         }
         if (!method.name().equals("hash")) {
             pool.refuse(
-                    method.spot(),
+                    method.place(),
                     method.name() + " does not place keys by a hash of a text: only hash … and hash … consistent do");
             return false;
         }
         List<Word> words = method.words();
         boolean consistent = words.size() == 3;
         if (words.size() < 2 || words.size() > 3) {
-            throw method.spot()
-                    .fault("hash must have a key, and consistent where wanted (had " + (words.size() - 1) + " words)");
+            throw method.place()
+                    .error("hash must have a key, and consistent where wanted (had " + (words.size() - 1) + " words)");
         }
         if (consistent && !words.get(2).is("consistent")) {
             throw words.get(2).isNot("the second word of hash", "consistent");
         }
         pool.dialect(consistent ? "nginx-consistent" : "nginx-hash");
         pool.note(
-                method.spot(),
-                "a key here is the value of " + Quoted.name(words.get(1).text()));
+                method.place(),
+                "a key here is the value of " + Shown.cut(words.get(1).text()));
         if (stream) {
             pool.warn(
-                    method.spot(),
+                    method.place(),
                     "this is nginx's stream module, which was not run: its source reads as that of the http module");
         }
         return consistent;
@@ -191,7 +182,7 @@ final class NginxImporter implements Importer {
     private static void addServer(Pool pool, Statement statement, boolean consistent) {
         List<Word> words = statement.words();
         if (words.size() < 2) {
-            throw statement.spot().fault("server must have an address (had none)");
+            throw statement.place().error("server must have an address (had none)");
         }
         Word server = words.get(1);
         long weight = 1;
@@ -212,23 +203,23 @@ final class NginxImporter implements Importer {
                 case "backup" -> backup = true;
                 case "drain" ->
                     pool.warn(
-                            word.spot(),
-                            "drain was left out: nginx gives " + Quoted.of(server.text()) + " no more keys");
+                            word.place(),
+                            "drain was left out: nginx gives " + Shown.quoted(server.text()) + " no more keys");
                 case "max_conns", "max_fails", "fail_timeout", "resolve", "service", "route", "slow_start", "sid" ->
-                    pool.idle(word.spot(), key);
-                default -> pool.unknown(word.spot(), Quoted.name(key) + " of server " + Quoted.of(server.text()));
+                    pool.ignore(word.place(), key);
+                default -> pool.unknown(word.place(), Shown.cut(key) + " of server " + Shown.quoted(server.text()));
             }
         }
         if (backup) {
             pool.note(
-                    server.spot(),
-                    "backup server " + Quoted.of(server.text()) + " was left out: nginx gives it no key by its hash");
+                    server.place(),
+                    "backup server " + Shown.quoted(server.text()) + " was left out: nginx gives it no key by its hash");
             return;
         }
         if (!consistent && !NUMERIC.matcher(server.text()).matches()) {
             pool.note(
-                    server.spot(),
-                    "if " + Quoted.of(server.text())
+                    server.place(),
+                    "if " + Shown.quoted(server.text())
                             + " has several addresses, nginx counts it once for each; it is taken"
                             + " here to have one");
         }
@@ -236,7 +227,7 @@ final class NginxImporter implements Importer {
             return;
         }
         long weighs = weight;
-        Node node = server.spot().check(() -> Node.of(server.text()).withWeight(weighs));
-        pool.node(server.spot(), down ? node.withWeight(0).withAttribute("down", Long.toString(weighs)) : node);
+        Node node = server.place().check(() -> Node.of(server.text()).withWeight(weighs));
+        pool.node(server.place(), down ? node.withWeight(0).withAttribute("down", Long.toString(weighs)) : node);
     }
 }

@@ -1,5 +1,7 @@
 package dev.clockwise.imports;
 
+import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.document.Shown;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,7 @@ final class NginxStatements {
     }
 
     /** A statement: its words, where it begins and how it ends. */
-    record Statement(List<Word> words, End end, Spot spot) {
+    record Statement(List<Word> words, End end, Place place) {
 
         /** Its first word; empty where it has none. */
         String name() {
@@ -45,30 +47,30 @@ final class NginxStatements {
     /** The next statement; the last one ends with the file. */
     Statement next() {
         List<Word> words = new ArrayList<>();
-        @Nullable Spot start = null;
+        @Nullable Place start = null;
         while (true) {
             skipSpace();
-            Spot here = source.spot(line, column);
+            Place here = source.place(line, column);
             start = start == null ? here : start;
             if (index == text.length()) {
                 if (!words.isEmpty()) {
-                    throw here.fault("a statement must end with ; or { (was the end of the file, after "
-                            + Quoted.of(words.get(0).text()) + ")");
+                    throw here.error("a statement must end with ; or { (was the end of the file, after "
+                            + Shown.quoted(words.get(0).text()) + ")");
                 }
                 return new Statement(words, End.FILE, here);
             }
             char c = text.charAt(index);
             if (c == ';' || c == '{') {
                 if (words.isEmpty()) {
-                    throw here.fault("a statement must begin with a word (was " + c + ")");
+                    throw here.error("a statement must begin with a word (was " + c + ")");
                 }
                 advance();
                 return opened(new Statement(words, c == ';' ? End.SIMPLE : End.OPENS, start));
             }
             if (c == '}') {
                 if (!words.isEmpty()) {
-                    throw here.fault("a statement must end with ; or { (was }, after "
-                            + Quoted.of(words.get(0).text()) + ")");
+                    throw here.error("a statement must end with ; or { (was }, after "
+                            + Shown.quoted(words.get(0).text()) + ")");
                 }
                 advance();
                 return new Statement(words, End.CLOSES, here);
@@ -82,7 +84,7 @@ final class NginxStatements {
             return statement;
         }
         skipLua(statement);
-        return new Statement(statement.words, End.SIMPLE, statement.spot);
+        return new Statement(statement.words, End.SIMPLE, statement.place);
     }
 
     private void skipSpace() {
@@ -104,7 +106,7 @@ final class NginxStatements {
         }
     }
 
-    private Word quoted(Spot here, char quote) {
+    private Word quoted(Place here, char quote) {
         StringBuilder word = new StringBuilder();
         advance();
         while (index < text.length() && text.charAt(index) != quote) {
@@ -115,18 +117,18 @@ final class NginxStatements {
             }
         }
         if (index == text.length()) {
-            throw here.fault("a quoted text must end with " + quote + " (was the end of the file)");
+            throw here.error("a quoted text must end with " + quote + " (was the end of the file)");
         }
         advance();
         boolean ends = index == text.length() || isSpace(text.charAt(index)) || ";{)".indexOf(text.charAt(index)) >= 0;
         if (!ends) {
-            throw source.spot(line, column)
-                    .fault("a space, ; or { must follow a quoted text (was " + text.charAt(index) + ")");
+            throw source.place(line, column)
+                    .error("a space, ; or { must follow a quoted text (was " + text.charAt(index) + ")");
         }
         return new Word(word.toString(), here);
     }
 
-    private Word plain(Spot here) {
+    private Word plain(Place here) {
         StringBuilder word = new StringBuilder();
         while (index < text.length()) {
             char c = text.charAt(index);
@@ -161,8 +163,8 @@ final class NginxStatements {
         int depth = 1;
         while (depth > 0) {
             if (index == text.length()) {
-                throw statement.spot.fault(
-                        "the block of " + Quoted.of(statement.name()) + " must end with } (was the end of the file)");
+                throw statement.place.error(
+                        "the block of " + Shown.quoted(statement.name()) + " must end with } (was the end of the file)");
             }
             char c = advance();
             if (c == '"' || c == '\'') {
@@ -189,7 +191,7 @@ final class NginxStatements {
     }
 
     private static boolean isSpace(char c) {
-        return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f';
+        return c == ' ' || c == '\t' || c == '\n' || c == '\r';
     }
 
     private char advance() {

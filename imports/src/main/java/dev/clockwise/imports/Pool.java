@@ -9,14 +9,17 @@ import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.placement.Listing;
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.document.Shown;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,33 +27,33 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of servers in a configuration with the rule by which they get their keys, and what was left out. An importer
- * fills it; then it gives the topology. Not safe for several threads.
+ * A group of servers in a configuration, and the rule that gives them their keys. Not safe for several threads.
  */
 public final class Pool {
 
     /** How many lines of a setting are named. */
     private static final int MOST_LINES = 5;
 
-    private record Parameter(Spot spot, String value) {}
+    private record Parameter(Place place, String value) {}
 
     private final String name;
-    private final Spot spot;
+    private final Place place;
     private final List<Remark> remarks = new ArrayList<>();
-    private final Map<String, SortedSet<Integer>> idle = new TreeMap<>();
+    private final Map<String, SortedSet<Integer>> ignored = new TreeMap<>();
     private final Map<String, Parameter> parameters = new LinkedHashMap<>();
     private final Map<String, Node> nodes = new LinkedHashMap<>();
-    private final Map<String, Spot> spots = new HashMap<>();
-    private @Nullable String dialect;
-    private @Nullable ImportFault refusal;
+    private final Map<String, Place> places = new HashMap<>();
+    private String dialect = "";
+    private @Nullable DocumentException refusal;
+    private @Nullable Topology built;
     private String reason = "";
 
-    Pool(String name, Spot spot) {
+    Pool(String name, Place place) {
         this.name = name;
-        this.spot = spot;
+        this.place = place;
     }
 
-    // What importers say.
+    // Importers fill the pool with these methods.
 
     /** Places by that dialect. */
     void dialect(String name) {
@@ -58,31 +61,31 @@ public final class Pool {
     }
 
     /** Where it begins. */
-    Spot spot() {
-        return spot;
+    Place place() {
+        return place;
     }
 
     /** Whether keys are placed by that dialect. */
-    boolean isOn(String name) {
+    boolean hasDialect(String name) {
         return name.equals(dialect);
     }
 
     /** Chooses a value of a parameter of the dialect. */
     void parameter(String parameter, Word value) {
-        parameter(parameter, value.spot(), value.text());
+        parameter(parameter, value.place(), value.text());
     }
 
     /** Chooses a value of a parameter of the dialect. */
-    void parameter(String parameter, Spot at, String value) {
+    void parameter(String parameter, Place at, String value) {
         parameters.put(parameter, new Parameter(at, value));
     }
 
-    /** Adds a server, after those that it has; a second one of its name leaves the pool without topology. */
-    void node(Spot at, Node node) {
+    /** Adds a server at the end. A pool with two servers of one name has no topology. */
+    void node(Place at, Node node) {
         if (nodes.putIfAbsent(node.id(), node) != null) {
-            refuse(at, "its servers must be distinct (" + Quoted.of(node.id()) + " was given twice)");
+            refuse(at, "its servers must be distinct (" + Shown.quoted(node.id()) + " was given twice)");
         }
-        spots.putIfAbsent(node.id(), at);
+        places.putIfAbsent(node.id(), at);
     }
 
     /** Whether it is known to have no topology, so that more of its servers need not be read. */
@@ -94,53 +97,53 @@ public final class Pool {
         return !nodes.isEmpty();
     }
 
-    /** Says that owners may differ from those of the running system. */
-    void warn(Spot at, String text) {
+    /** Warns that keys may not be found where the running system has them. */
+    void warn(Place at, String text) {
         remarks.add(new Remark(at.line(), true, text));
     }
 
     /** Says something that changes no owner. */
-    void note(Spot at, String text) {
+    void note(Place at, String text) {
         remarks.add(new Remark(at.line(), false, text));
     }
 
-    /** Takes in a setting that places no key. */
-    void idle(Word setting) {
-        idle(setting.spot(), setting.text());
+    /** Lists a setting in the note about ignored settings. */
+    void ignore(Word setting) {
+        ignore(setting.place(), setting.text());
     }
 
-    /** Takes in a setting that places no key. */
-    void idle(Spot at, String setting) {
-        idle.computeIfAbsent(Quoted.name(setting), unused -> new TreeSet<>()).add(at.line());
+    /** Lists a setting in the note about ignored settings. */
+    void ignore(Place at, String setting) {
+        ignored.computeIfAbsent(Shown.cut(setting), unused -> new TreeSet<>()).add(at.line());
     }
 
-    /** Says that a setting is not known, so that it may decide owners. */
+    /** Warns of an unknown setting, because it may move keys. */
     void unknown(Word setting) {
-        unknown(setting.spot(), Quoted.name(setting.text()));
+        unknown(setting.place(), Shown.cut(setting.text()));
     }
 
-    /** The same of something that is more than a word. */
-    void unknown(Spot at, String setting) {
+    /** The same, for a setting of several words. */
+    void unknown(Place at, String setting) {
         warn(at, setting + " was left out: it is not known here whether it decides owners");
     }
 
-    /** Says that another word of its kind, further down, took the place of this one, as in the system itself. */
+    /** Notes that a later setting replaces an earlier one. */
     void overridden(Word by, Word setting) {
         note(
-                setting.spot(),
-                Quoted.name(setting.text()) + " was left out: the one in line "
-                        + by.spot().line() + " takes its place");
+                setting.place(),
+                Shown.cut(setting.text()) + " was left out: the one in line "
+                        + by.place().line() + " takes its place");
     }
 
     /** Says that the pool has no topology. The first reason counts. */
-    void refuse(Spot at, String reason) {
+    void refuse(Place at, String reason) {
         if (refusal == null) {
-            refusal = at.fault("pool " + Quoted.of(name) + " has no topology: " + reason);
+            refusal = at.error("pool " + Shown.quoted(name) + " has no topology: " + reason);
             this.reason = reason;
         }
     }
 
-    // What becomes of it.
+    // Users read the pool with these methods.
 
     /** Its name. */
     public String name() {
@@ -149,79 +152,77 @@ public final class Pool {
 
     /** The line where it begins. */
     public int line() {
-        return spot.line();
+        return place.line();
     }
 
-    /** Why it has no topology; null where it has one. */
-    public @Nullable String refusal() {
-        return refusal == null ? null : reason;
-    }
-
-    /** What its topology does not say, line by line. */
-    public List<Remark> remarks() {
-        List<Remark> sorted = new ArrayList<>(new LinkedHashSet<>(remarks));
-        sorted.sort(Comparator.comparingInt(Remark::line));
-        return Collections.unmodifiableList(sorted);
+    /** Why it has no topology, for example because it does not hash keys. */
+    public Optional<String> refusal() {
+        return refusal == null ? Optional.empty() : Optional.of(reason);
     }
 
     /**
-     * The settings that place no key and their lines, as {@code backlog (line 4), timeout (lines 5, 9)}; empty where
-     * there are none.
+     * What its topology leaves out, in the order of the lines. The last note lists all ignored settings.
+     *
+     * @throws DocumentException if its dialect cannot place its servers
      */
-    public String idle() {
-        return String.join(
-                ", ",
-                idle.entrySet().stream()
-                        .map(each -> each.getKey() + " (" + lines(each.getValue()) + ")")
-                        .toList());
+    public List<Remark> remarks() {
+        if (refusal == null) {
+            Topology unused = topology(); // Placing the servers can add warnings.
+        }
+        List<Remark> sorted = new ArrayList<>(new LinkedHashSet<>(remarks));
+        sorted.sort(Comparator.comparingInt(Remark::line));
+        if (!ignored.isEmpty()) {
+            String settings = ignored.entrySet().stream()
+                    .map(each -> each.getKey() + " (" + lines(each.getValue()) + ")")
+                    .collect(Collectors.joining(", "));
+            sorted.add(new Remark(line(), false, "left out, and not known to move keys: " + settings));
+        }
+        return List.copyOf(sorted);
     }
 
     private static String lines(SortedSet<Integer> lines) {
-        String first = lines.stream().limit(MOST_LINES).map(String::valueOf).collect(Collectors.joining(", "));
-        String lead = lines.size() == 1 ? "line " : "lines ";
-        return lead + (lines.size() <= MOST_LINES ? first : first + " and " + (lines.size() - MOST_LINES) + " more");
+        return (lines.size() == 1 ? "line " : "lines ")
+                + Shown.list(lines.stream().map(String::valueOf).toList(), MOST_LINES);
     }
 
     /**
      * Its topology, at epoch 1.
      *
-     * @throws ImportFault if it has none, or its servers cannot be placed so
+     * @throws DocumentException if it has none, or its dialect cannot place its servers
      */
     public Topology topology() {
         if (refusal != null) {
             throw refusal;
         }
-        Dialect found = found();
+        if (built == null) {
+            built = build();
+        }
+        return built;
+    }
+
+    private Topology build() {
+        Dialect found = Dialects.named(dialect).orElseThrow();
         PlacementRule rule = rule(found);
-        Topology topology = spot.check(() -> Topology.of(rule, listed(found)));
+        Topology topology = place.check(() -> Topology.of(rule, listed(found)));
         Placement placement = placed(topology);
         if (nodes.values().stream().noneMatch(Node::isActive)) {
-            warn(spot, "no server of the pool weighs more than 0 here, so that no key has an owner");
+            warn(place, "no server of the pool weighs more than 0 here, so that no key has an owner");
         } else {
             warnOfNarrowHash(placement);
         }
         return topology;
     }
 
-    /** The placement; what is refused of a server is a fault where it stands. */
+    /** The placement. If the rule refuses a server, the error names the line of that server. */
     private Placement placed(Topology topology) {
         try {
             Footprint unused = topology.rule().footprint(topology);
             return Placement.of(topology);
         } catch (RefusedNodeException e) {
-            throw spots.getOrDefault(e.id(), spot).fault(e);
+            throw places.getOrDefault(e.id(), place).error(String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
-            throw spot.fault(e);
+            throw place.error(String.valueOf(e.getMessage()), e);
         }
-    }
-
-    private Dialect found() {
-        String named = dialect;
-        if (named == null) {
-            throw new IllegalStateException("an importer named no dialect for pool " + name);
-        }
-        return Dialects.named(named)
-                .orElseThrow(() -> spot.fault("this version knows no dialect " + named + ": use a newer one"));
     }
 
     private PlacementRule rule(Dialect found) {
@@ -231,7 +232,7 @@ public final class Pool {
             return found.rule(values);
         } catch (IllegalArgumentException e) {
             Parameter blamed = parameters.get(found.blamed(values).orElse(""));
-            throw (blamed == null ? spot : blamed.spot()).fault(e);
+            throw (blamed == null ? place : blamed.place()).error(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -253,7 +254,7 @@ public final class Pool {
     private void warnOfNarrowHash(Placement placement) {
         NarrowHash.warning(placement).ifPresent(text -> {
             Parameter hash = parameters.get("hash");
-            warn(hash == null ? spot : hash.spot(), text);
+            warn(hash == null ? place : hash.place(), text);
         });
     }
 

@@ -3,6 +3,7 @@ package dev.clockwise.imports;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.placement.SlotTableRule;
+import dev.clockwise.topology.document.Place;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,8 +18,8 @@ final class RedisMasters {
     private final BitSet served = new BitSet(SLOTS);
     private int replicas;
 
-    RedisMasters(Spot spot) {
-        pool = new Pool("redis-cluster", spot);
+    RedisMasters(Place place) {
+        pool = new Pool("redis-cluster", place);
         pool.dialect("redis-cluster");
     }
 
@@ -36,12 +37,12 @@ final class RedisMasters {
         BitSet twice = (BitSet) slots.clone();
         twice.and(served);
         if (!twice.isEmpty()) {
-            throw id.fault("slots must be of one master each (slot " + twice.nextSetBit(0) + " was given twice)");
+            throw id.error("slots must be of one master each (slot " + twice.nextSetBit(0) + " was given twice)");
         }
         served.or(slots);
         List<Position> points = new ArrayList<>();
         slots.stream().forEach(slot -> points.add(Position.of(slot)));
-        pool.node(id.spot(), id.spot().check(() -> {
+        pool.node(id.place(), id.place().check(() -> {
             Node node = Node.of(id.text()).withPoints(points);
             return address.isEmpty() ? node : node.withAddress(address);
         }));
@@ -54,14 +55,14 @@ final class RedisMasters {
     }
 
     /** The pool, after the last of its nodes. */
-    Pool end(Spot spot) {
+    Pool end(Place place) {
         if (!pool.hasNodes()) {
-            pool.refuse(spot, "it has no masters");
+            pool.refuse(place, "it has no masters");
         }
         int missing = SLOTS - served.cardinality();
         if (missing > 0) {
             pool.warn(
-                    spot,
+                    place,
                     String.format(Locale.ROOT, "%,d of %,d slots ", missing, SLOTS)
                             + (missing == 1
                                     ? "is served by no master (slot " + served.nextClearBit(0)
@@ -72,7 +73,7 @@ final class RedisMasters {
         }
         if (replicas > 0) {
             pool.note(
-                    spot,
+                    place,
                     String.format(Locale.ROOT, "%,d", replicas) + (replicas == 1 ? " replica was" : " replicas were")
                             + " left out: replicas serve the slots of their masters");
         }

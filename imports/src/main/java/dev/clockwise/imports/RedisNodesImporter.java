@@ -1,42 +1,33 @@
 package dev.clockwise.imports;
 
+import dev.clockwise.topology.document.Shown;
 import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** What {@code CLUSTER NODES} of Redis prints, or the {@code nodes.conf} that it keeps. */
-final class RedisNodesImporter implements Importer {
+final class RedisNodesImporter {
 
-    private static final Pattern SIGN =
-            Pattern.compile("\\s*[0-9a-f]{40} \\S+ [a-z,?]+ (-|[0-9a-f]{40}) .*", Pattern.DOTALL);
+    private static final Pattern TYPICAL =
+            Pattern.compile("\\s*[0-9a-f]{40} \\S+ [a-z,?]+ (-|[0-9a-f]{40}) ");
     private static final Pattern ID = Pattern.compile("[0-9a-f]{40}");
     private static final int FIELDS = 8;
 
-    @Override
-    public String name() {
-        return "redis-nodes";
+    private RedisNodesImporter() {}
+
+    static boolean recognizes(Source source) {
+        return TYPICAL.matcher(source.text()).lookingAt();
     }
 
-    @Override
-    public String words() {
-        return "what CLUSTER NODES of Redis prints";
-    }
-
-    @Override
-    public boolean recognizes(Source source) {
-        return SIGN.matcher(Quoted.start(source.text(), 1000)).matches();
-    }
-
-    @Override
-    public List<Pool> read(Source source) {
-        RedisMasters masters = new RedisMasters(source.spot(1, 1));
+    static List<Pool> read(Source source) {
+        RedisMasters masters = new RedisMasters(source.place(1, 1));
         for (int line = 1; line <= source.lines().size(); line++) {
             List<Word> words = source.words(line);
             if (!words.isEmpty() && !words.get(0).is("vars")) {
                 take(masters, words);
             }
         }
-        return List.of(masters.end(source.spot(1, 1)));
+        return List.of(masters.end(source.place(1, 1)));
     }
 
     private static void take(RedisMasters masters, List<Word> words) {
@@ -45,7 +36,7 @@ final class RedisNodesImporter implements Importer {
             throw id.isNot("the id of a node", "40 hexadecimal digits");
         }
         if (words.size() < FIELDS) {
-            throw id.fault("a node must have " + FIELDS + " fields, of which the last tells its link (had "
+            throw id.error("a node must have " + FIELDS + " fields, of which the last tells its link (had "
                     + words.size() + ")");
         }
         List<String> flags = List.of(words.get(2).text().split(",", -1));
@@ -57,16 +48,16 @@ final class RedisNodesImporter implements Importer {
         if (flags.contains("handshake") || !flags.contains("master")) {
             masters.pool()
                     .note(
-                            id.spot(),
-                            "node " + Quoted.of(address) + " was left out: it is no member yet ("
+                            id.place(),
+                            "node " + Shown.quoted(address) + " was left out: it is no member yet ("
                                     + words.get(2).text() + ")");
             return;
         }
         if (flags.contains("fail") || flags.contains("fail?")) {
             masters.pool()
                     .note(
-                            id.spot(),
-                            "node " + Quoted.of(address)
+                            id.place(),
+                            "node " + Shown.quoted(address)
                                     + " is said to fail; it keeps its slots until a replica takes them");
         }
         BitSet slots = new BitSet();
@@ -74,8 +65,8 @@ final class RedisNodesImporter implements Importer {
             if (word.text().startsWith("[")) {
                 masters.pool()
                         .warn(
-                                word.spot(),
-                                "slot " + Quoted.of(word.text())
+                                word.place(),
+                                "slot " + Shown.quoted(word.text())
                                         + " is on its way: some of its keys are at the other node");
             } else {
                 addSlots(slots, word);

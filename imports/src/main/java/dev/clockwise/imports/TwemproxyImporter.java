@@ -2,8 +2,9 @@ package dev.clockwise.imports;
 
 import dev.clockwise.Node;
 import dev.clockwise.hash.HashTag;
-import dev.clockwise.imports.Tree.Field;
-import dev.clockwise.imports.Tree.Mapping;
+import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,13 +12,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The YAML of twemproxy (nutcracker): pools by name. */
-final class TwemproxyImporter implements Importer {
+final class TwemproxyImporter {
 
-    private static final Pattern SIGN = Pattern.compile("[ \\t]+\"?servers\"?:[ \\t]*(#.*)?");
+    private static final Pattern TYPICAL = Pattern.compile("[ \\t]+\"?servers\"?:[ \\t]*(#.*)?");
     private static final List<String> DISTRIBUTIONS = List.of("ketama", "modula", "random");
 
     /** Settings that place no key. */
-    private static final Set<String> IDLE = Set.of(
+    private static final Set<String> HARMLESS = Set.of(
             "listen",
             "timeout",
             "backlog",
@@ -32,59 +33,45 @@ final class TwemproxyImporter implements Importer {
             "server_retry_timeout",
             "server_failure_limit");
 
-    @Override
-    public String name() {
-        return "twemproxy";
+    private TwemproxyImporter() {}
+
+    static boolean recognizes(Source source) {
+        return source.hasLine(TYPICAL);
     }
 
-    @Override
-    public String words() {
-        return "the YAML of twemproxy (nutcracker)";
-    }
-
-    @Override
-    public boolean recognizes(Source source) {
-        return source.hasLine(SIGN);
-    }
-
-    @Override
-    public List<Pool> read(Source source) {
+    static List<Pool> read(Source source) {
         List<Pool> pools = new ArrayList<>();
-        for (Field field :
-                YamlTree.read(source).mapping("a configuration").fields().values()) {
-            pools.add(pool(
-                    field.name(),
-                    field.value().mapping("pool " + Quoted.of(field.name().text()))));
-        }
+        source.yaml().mapping("a configuration").fields().forEach((name, field) -> {
+            Mapping settings = field.value().mapping("pool " + Shown.quoted(name));
+            pools.add(pool(new Word(name, field.name()), settings));
+        });
         return pools;
     }
 
     private static Pool pool(Word name, Mapping settings) {
-        Pool pool = new Pool(name.text(), name.spot());
+        Pool pool = new Pool(name.text(), name.place());
         pool.dialect("twemproxy-ketama");
-        for (Field setting : settings.fields().values()) {
-            String key = setting.name().text();
+        settings.fields().forEach((key, setting) -> {
             switch (key) {
-                case "servers" -> addServers(pool, setting.value().list(key));
-                case "distribution" -> distribute(pool, setting.value().word(key));
-                case "hash" -> pool.parameter("hash", setting.value().word(key));
-                case "hash_tag" -> pool.parameter("hashTag", tag(setting.value().word(key)));
-                case "auto_eject_hosts" -> eject(pool, setting.value().word(key));
-                default -> leave(pool, setting);
+                case "servers" -> addServers(pool, setting.value().sequence(key).items());
+                case "distribution" -> distribute(pool, Word.of(setting.value(), key));
+                case "hash" -> pool.parameter("hash", Word.of(setting.value(), key));
+                case "hash_tag" -> pool.parameter("hashTag", tag(Word.of(setting.value(), key)));
+                case "auto_eject_hosts" -> eject(pool, Word.of(setting.value(), key));
+                default -> leaveOut(pool, new Word(key, setting.name()));
             }
-        }
+        });
         if (!pool.hasNodes()) {
-            pool.refuse(name.spot(), "it has no servers");
+            pool.refuse(name.place(), "it has no servers");
         }
         return pool;
     }
 
-    private static void leave(Pool pool, Field setting) {
-        String key = setting.name().text();
-        if (IDLE.contains(key)) {
-            pool.idle(setting.name());
+    private static void leaveOut(Pool pool, Word setting) {
+        if (HARMLESS.contains(setting.text())) {
+            pool.ignore(setting);
         } else {
-            pool.unknown(setting.name());
+            pool.unknown(setting);
         }
     }
 
@@ -94,30 +81,30 @@ final class TwemproxyImporter implements Importer {
             case "modula" -> pool.dialect("twemproxy-modula");
             default ->
                 pool.refuse(
-                        distribution.spot(), "distribution: random draws a server for each request, so no key has one");
+                        distribution.place(), "distribution: random draws a server for each request, so no key has one");
         }
     }
 
     private static Word tag(Word tag) {
-        HashTag unused = tag.spot().check(() -> HashTag.parse(tag.text()));
+        HashTag unused = tag.place().check(() -> HashTag.parse(tag.text()));
         return tag;
     }
 
     private static void eject(Pool pool, Word value) {
         if (value.oneOf("auto_eject_hosts", List.of("true", "false")).equals("true")) {
             pool.warn(
-                    value.spot(),
+                    value.place(),
                     "auto_eject_hosts: true was left out: while a server is ejected, twemproxy places its keys over the"
                             + " others, and these get other points too");
         } else {
-            pool.idle(value.spot(), "auto_eject_hosts");
+            pool.ignore(value.place(), "auto_eject_hosts");
         }
     }
 
     /** Adds servers until one leaves the pool without topology. */
-    private static void addServers(Pool pool, List<Tree> servers) {
-        for (Tree server : servers) {
-            addServer(pool, server.word("a server"));
+    private static void addServers(Pool pool, List<Value> servers) {
+        for (Value server : servers) {
+            addServer(pool, Word.of(server, "a server"));
             if (pool.isRefused()) {
                 return;
             }
@@ -142,8 +129,8 @@ final class TwemproxyImporter implements Importer {
         }
         String address = target.substring(0, beforeWeight);
         pool.node(
-                server.spot(),
-                server.spot().check(() -> node(name, address, path).withWeight(weight)));
+                server.place(),
+                server.place().check(() -> node(name, address, path).withWeight(weight)));
     }
 
     private static Node node(@Nullable Word name, String address, boolean path) {

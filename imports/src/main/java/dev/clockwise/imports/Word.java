@@ -1,24 +1,41 @@
 package dev.clockwise.imports;
 
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Scalar;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** A word of a configuration, without the quotes around it, and where it stands. */
-record Word(String text, Spot spot) {
+record Word(String text, Place place) {
 
     private static final Pattern INTEGER = Pattern.compile("[0-9]{1,18}");
+
+    static Word of(Scalar scalar) {
+        return new Word(scalar.text(), scalar.place());
+    }
+
+    /** A value of YAML or JSON as a word. Other systems do not care whether it has quotes. */
+    static Word of(Value value, String what) {
+        if (value instanceof Scalar scalar) {
+            return of(scalar);
+        }
+        throw value.isNot(what, "a single value", "");
+    }
 
     boolean is(String other) {
         return text.equals(other);
     }
 
-    ImportFault fault(String problem) {
-        return spot.fault(problem);
+    DocumentException error(String problem) {
+        return place.error(problem);
     }
 
-    /** The fault that something else was expected here. */
-    ImportFault isNot(String what, String expected) {
-        return fault(what + " must be " + expected + " (was " + Quoted.of(text) + ")");
+    /** The error that something else was expected here. */
+    DocumentException isNot(String what, String expected) {
+        return error(what + " must be " + expected + " (was " + Shown.quoted(text) + ")");
     }
 
     /** The whole number that the word is. */
@@ -47,7 +64,7 @@ record Word(String text, Spot spot) {
 
     /** A part of this word. */
     Word part(int start, int end) {
-        int column = spot.column() + text.codePointCount(0, start);
-        return new Word(text.substring(start, end), new Spot(spot.name(), spot.line(), column));
+        int column = place.column() + text.codePointCount(0, start);
+        return new Word(text.substring(start, end), new Place(place.document(), place.line(), column));
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.imports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.clockwise.topology.document.DocumentException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,7 @@ class FaultsTest {
         List<Refused> refused = new ArrayList<>();
         List<String> text = new ArrayList<>();
         String importer = "";
-        for (String line : Configurations.text("faults.txt").lines().toList()) {
+        for (String line : Samples.text("faults.txt").lines().toList()) {
             if (line.startsWith("|")) {
                 text.add(line.length() > 1 ? line.substring(2) : "");
             } else if (line.startsWith("= ")) {
@@ -39,10 +40,10 @@ class FaultsTest {
     @ParameterizedTest
     @MethodSource("refused")
     void isToldInOneLine(Refused refused) {
-        Importer importer = Importers.named(refused.importer()).orElseThrow();
-        Source source = Configurations.ofText(refused.text());
+        Format importer = Format.named(refused.importer()).orElseThrow();
+        Source source = Samples.ofText(refused.text());
         assertThatThrownBy(() -> importer.read(source).forEach(Pool::topology))
-                .isInstanceOf(ImportFault.class)
+                .isInstanceOf(DocumentException.class)
                 .hasMessage(refused.line());
     }
 
@@ -50,35 +51,33 @@ class FaultsTest {
     void everyImporterRefusesSomething() {
         assertThat(refused())
                 .extracting(Refused::importer)
-                .containsAll(Importers.all().stream().map(Importer::name).toList());
+                .containsAll(Arrays.stream(Format.values()).map(Format::toString).toList());
     }
 
     @Test
     void whatIsNoTextIsRefusedAtItsFirstByte() {
-        assertThatThrownBy(() -> Configurations.ofText("a\nb\0c"))
+        assertThatThrownBy(() -> Samples.ofText("a\nb\0c"))
                 .hasMessage(
-                        "t:2:2: a configuration must be plain text (was the character U+0000): is it another kind of"
-                                + " file?");
-        assertThatThrownBy(() -> Configurations.ofText("\u007fELF\u0002"))
+                        "t:2:2: a document must be plain text (was U+0000): remove it, or write it as \\u0000 in double quotes");
+        assertThatThrownBy(() -> Samples.ofText("\u007fELF\u0002"))
                 .hasMessage(
-                        "t:1:1: a configuration must be plain text (was the character U+007F): is it another kind of"
-                                + " file?");
+                        "t:1:1: a document must be plain text (was U+007F): remove it, or write it as \\u007f in double quotes");
         assertThatThrownBy(() -> Source.of("t", new byte[] {'x', '\r', '\n', (byte) 0xff}))
-                .hasMessageStartingWith("t:2:1: a configuration must be in UTF-8 (byte 0xff is not)");
+                .hasMessageStartingWith("t:2:1: a document must be in UTF-8 (byte 0xff at offset 3 is not)");
     }
 
     @Test
     void aNameThatWouldBreakTheLineIsEscaped() {
         assertThatThrownBy(() -> Source.of("a\nb", new byte[] {0})).hasMessageStartingWith("a\\u000ab:1:1: ");
-        assertThat(Configurations.ofText("\ufeffa: 1").text()).isEqualTo("a: 1");
+        assertThat(Samples.ofText("\ufeffa: 1").text()).isEqualTo("a: 1");
     }
 
     /** Nothing takes time by the square of its length, or a deep stack; else this would take hours, or fail. */
     @ParameterizedTest
     @MethodSource("garbage")
     void longGarbageIsAnswered(String piece) {
-        Source source = Configurations.ofText(piece.repeat(GARBAGE / piece.length()));
-        for (Importer importer : Importers.all()) {
+        Source source = Samples.ofText(piece.repeat(GARBAGE / piece.length()));
+        for (Format importer : Format.values()) {
             boolean unused = importer.recognizes(source);
             readOrRefuse(importer, source);
         }
@@ -118,12 +117,12 @@ class FaultsTest {
                 noise.toString());
     }
 
-    static void readOrRefuse(Importer importer, Source source) {
+    static void readOrRefuse(Format importer, Source source) {
         try {
             for (Pool pool : importer.read(source)) {
-                String unused = pool.remarks() + pool.idle() + pool.refusal();
+                String unused = pool.remarks() + " " + pool.refusal();
             }
-        } catch (ImportFault e) {
+        } catch (DocumentException e) {
             assertThat(e.getMessage()).startsWith("t:").matches("\\P{Cntrl}*").hasSizeLessThan(500);
         }
     }

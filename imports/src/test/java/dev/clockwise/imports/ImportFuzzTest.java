@@ -3,6 +3,7 @@ package dev.clockwise.imports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.Property;
+import dev.clockwise.topology.document.DocumentException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -16,14 +17,14 @@ class ImportFuzzTest {
     private static final String PIECES = "{}[],:;-#&*!|>'\"%@`\\ \t\n\r~?=<.0179aeE_$/";
 
     static List<String> all() {
-        return Configurations.ALL;
+        return Samples.ALL;
     }
 
     @ParameterizedTest
     @MethodSource("all")
     void mutatedConfigurationsAreReadOrRefusedInOneLine(String name) {
-        byte[] original = Configurations.bytes(name);
-        Importer importer = Importers.of(Configurations.source(name));
+        byte[] original = Samples.bytes(name);
+        Format importer = Samples.format(Samples.source(name));
         Property.check("mutated " + name, 400, random -> {
             byte[] bytes = original;
             for (int i = random.nextInt(1, 5); i > 0; i--) {
@@ -33,18 +34,17 @@ class ImportFuzzTest {
         });
     }
 
-    private static void requirePoolsOrOneLine(Importer importer, byte[] bytes) {
+    private static void requirePoolsOrOneLine(Format importer, byte[] bytes) {
         try {
             Source source = Source.of("t", bytes);
-            boolean unused = Importers.all().stream().anyMatch(each -> each.recognizes(source));
+            boolean unused = Arrays.stream(Format.values()).anyMatch(each -> each.recognizes(source));
             for (Pool pool : importer.read(source)) {
                 pool.remarks().forEach(remark -> assertThat(remark.toString()).matches("\\P{Cntrl}*"));
-                assertThat(pool.idle()).matches("\\P{Cntrl}*");
-                if (pool.refusal() == null) {
+                if (pool.refusal().isEmpty()) {
                     assertThat(pool.topology().nodes()).isNotEmpty();
                 }
             }
-        } catch (ImportFault e) {
+        } catch (DocumentException e) {
             assertThat(e.getMessage()).startsWith("t:").matches("\\P{Cntrl}*").hasSizeLessThan(500);
         }
     }

@@ -20,7 +20,7 @@ class ImportedOwnersTest {
 
     static List<Recorded> recorded() {
         List<Recorded> recorded = new ArrayList<>();
-        for (String block : Configurations.text("owners.txt").split("\n\n", -1)) {
+        for (String block : Samples.text("owners.txt").split("\n\n", -1)) {
             List<String> lines =
                     block.lines().filter(line -> !line.startsWith("#")).toList();
             if (lines.isEmpty()) {
@@ -44,9 +44,9 @@ class ImportedOwnersTest {
     @ParameterizedTest
     @MethodSource("recorded")
     void areThoseOfTheRealProgram(Recorded recorded) {
-        Source source = Configurations.ofText(recorded.text());
-        Importer importer = Importers.of(source);
-        assertThat(importer.name()).isEqualTo(recorded.importer());
+        Source source = Samples.ofText(recorded.text());
+        Format importer = Samples.format(source);
+        assertThat(importer.toString()).isEqualTo(recorded.importer());
         Pool pool = importer.read(source).get(0);
         String document = TopologyDocument.write(pool.topology(), DocumentFormat.YAML);
         Placement placement = Placement.of(TopologyDocument.parse(document, "written"));

@@ -1,4 +1,10 @@
-/** The topology that routers agree on: a source to read, watch and change it, and how its changes are told. */
+/**
+ * Where a program gets its topology. Start at {@link TopologySource}: read it, watch it, or propose the next one.
+ * A proposal that comes too late fails with {@link EpochConflictException}.
+ * A new kind of source builds on {@link TopologyFeed}, which holds the current topology and calls the listeners.
+ * Package {@code file} has the source for files, and {@code document} reads and writes their text.
+ * Package {@code json} writes the JSON that the command and the server share.
+ */
 @NullMarked
 package dev.clockwise.topology;
 

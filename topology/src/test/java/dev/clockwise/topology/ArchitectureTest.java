@@ -3,7 +3,7 @@ package dev.clockwise.topology;
 import dev.clockwise.testkit.ModuleArchitecture;
 import java.util.List;
 
-/** The rules of construction of agreement. */
+/** The rules of construction of module topology. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {

@@ -8,14 +8,14 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.imports.ImportFault;
-import dev.clockwise.imports.Importer;
-import dev.clockwise.imports.Importers;
+import dev.clockwise.imports.Configuration;
+import dev.clockwise.imports.Format;
 import dev.clockwise.imports.Pool;
 import dev.clockwise.imports.Remark;
-import dev.clockwise.imports.Source;
+import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,8 +45,7 @@ import picocli.CommandLine.Parameters;
             "  clockwise import examples/twemproxy.yml --pool sessions --out sessions.yaml",
             "  redis-cli cluster nodes | clockwise import - --out cluster.yaml",
             "",
-            "Exit code 1 where owners may differ from those of the running system because of what was left out"
-                    + " (warning:)."
+            "The exit code is 1 after a warning: keys may not be found where the running system has them."
         })
 public final class ImportCommand implements Callable<Integer> {
 
@@ -87,91 +86,77 @@ public final class ImportCommand implements Callable<Integer> {
         if (all && out == null) {
             throw new Fault("--all writes a file for each pool: name their folder with --out DIR");
         }
-        Source source = source();
-        List<Pool> pools = Phase.of(
-                terminal, "reading the configuration", () -> importer(source).read(source));
+        byte[] content = content();
+        Configuration configuration = Phase.of(terminal, "reading the configuration", () -> parse(content));
+        List<Pool> pools = configuration.pools();
         if (pools.isEmpty()) {
-            throw new Fault(source.name() + " describes no pool of servers: name another file");
+            throw new Fault(configuration.name() + " describes no pool of servers: name another file");
         }
-        List<Pool> chosen = chosen(source, pools);
+        List<Pool> chosen = chosen(configuration, pools);
         Map<Pool, String> documents = new LinkedHashMap<>();
         for (Pool each : chosen) {
-            documents.put(each, Phase.of(terminal, "placing the servers", () -> document(source, each)));
+            documents.put(each, Phase.of(terminal, "placing the servers", () -> document(configuration, each)));
         }
-        write(source, documents);
+        write(configuration, documents);
         if (pool == null) {
-            tellOfOthers(source, pools);
+            tellOfOthers(configuration, pools);
         }
-        chosen.forEach(each -> tell(source, each));
+        chosen.forEach(each -> each.remarks().forEach(remark -> tell(configuration, remark)));
         return warned ? Exit.FOUND : Exit.FINE;
     }
 
-    private Source source() {
+    private byte[] content() {
         if (!file.toString().equals("-")) {
-            return Source.of(file.toString(), DocumentFile.read(file));
+            return DocumentFile.read(file);
         }
         try {
             byte[] bytes = terminal.in().readNBytes(TopologyDocument.MAX_BYTES + 1);
             if (bytes.length > TopologyDocument.MAX_BYTES) {
                 throw new Fault("standard input must be at most " + TopologyDocument.MAX_BYTES + " bytes (was more)");
             }
-            return Source.of("standard input", bytes);
+            return bytes;
         } catch (IOException e) {
             throw new Fault("standard input could not be read (" + e.getMessage() + ")", e);
         }
     }
 
-    private Importer importer(Source source) {
-        if (format == null) {
-            return Importers.of(source);
-        }
-        String name = format;
-        return Importers.named(name)
-                .orElseThrow(() -> new Fault(
-                        "--format must be one of " + Importers.names() + " (was \"" + Text.plain(name) + "\")"));
+    private Configuration parse(byte[] content) {
+        String name = file.toString().equals("-") ? "standard input" : file.toString();
+        String given = format;
+        Format found = given == null
+                ? Format.guess(content, name).orElseThrow(() -> new DocumentException(
+                        name, "looks like no configuration that is known: name its form with --format, one of " + Format.names()))
+                : Format.named(given).orElseThrow(() -> new Fault(
+                        "--format must be one of " + Format.names() + " (was " + Shown.quoted(given) + ")"));
+        return Configuration.parse(content, name, found);
     }
 
-    private List<Pool> chosen(Source source, List<Pool> pools) {
+    private List<Pool> chosen(Configuration configuration, List<Pool> pools) {
         if (pool != null) {
-            String name = pool;
-            return List.of(pools.stream()
-                    .filter(each -> each.name().equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> new Fault(
-                            source.name() + " has no pool \"" + Text.plain(name) + "\": it has " + names(pools))));
+            return List.of(configuration.pool(pool));
         }
         List<Pool> placing =
-                pools.stream().filter(each -> each.refusal() == null).toList();
+                pools.stream().filter(each -> each.refusal().isEmpty()).toList();
         if (placing.isEmpty()) {
             return List.of(pools.get(0)); // to tell why it has no topology
         }
         if (placing.size() > 1 && !all) {
-            throw new Fault(source.name() + " has " + placing.size() + " pools, " + names(placing)
+            throw new Fault(configuration.name() + " has " + placing.size() + " pools, " + Shown.list(placing.stream().map(Pool::name).toList(), 20)
                     + ": choose one with --pool NAME, or write each with --all --out DIR");
         }
         return placing;
     }
 
-    private static String names(List<Pool> pools) {
-        int most = 20;
-        String names = String.join(
-                ", ",
-                pools.stream().limit(most).map(each -> Text.plain(each.name())).toList());
-        return pools.size() <= most ? names : names + " and " + (pools.size() - most) + " more";
-    }
-
-    private static String document(Source source, Pool each) {
+    private static String document(Configuration configuration, Pool each) {
         Topology topology = each.topology();
         try {
             return TopologyDocument.write(topology, DocumentFormat.YAML);
-        } catch (ImportFault e) {
-            throw e;
         } catch (IllegalArgumentException e) {
-            throw new Fault(source.name() + ":" + each.line() + ": " + e.getMessage(), e);
+            throw new Fault(configuration.name() + ":" + each.line() + ": " + e.getMessage(), e);
         }
     }
 
-    private void write(Source source, Map<Pool, String> documents) {
+    private void write(Configuration configuration, Map<Pool, String> documents) {
         if (out == null) {
             documents.values().forEach(terminal.out()::print);
             terminal.out().flush();
@@ -179,7 +164,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
         Map<Path, String> files = new LinkedHashMap<>();
         documents.forEach((each, document) -> files.put(all ? out.resolve(fileName(each)) : out, document));
-        refuse(source, files, documents.size());
+        refuse(configuration, files, documents.size());
         List<FileTarget> targets = new ArrayList<>();
         try {
             if (all) {
@@ -196,14 +181,14 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private void refuse(Source source, Map<Path, String> files, int pools) {
+    private void refuse(Configuration configuration, Map<Path, String> files, int pools) {
         long distinct = files.keySet().stream()
                 .map(each -> each.toString().toLowerCase(Locale.ROOT))
                 .distinct()
                 .count();
         if (distinct < pools) {
             throw new Fault(
-                    source.name() + " has pools whose names are alike but for letters that file names should not"
+                    configuration.name() + " has pools whose names are alike but for letters that file names should not"
                             + " have: write each with --pool NAME --out FILE; nothing was written");
         }
         for (Path each : files.keySet()) {
@@ -229,30 +214,22 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private void tellOfOthers(Source source, List<Pool> pools) {
+    private void tellOfOthers(Configuration configuration, List<Pool> pools) {
         for (Pool each : pools) {
-            String refusal = each.refusal();
+            String refusal = each.refusal().orElse(null);
             if (refusal != null) {
                 tell(
-                        source,
+                        configuration,
                         new Remark(
                                 each.line(), false, "pool " + Text.plain(each.name()) + " was left out: " + refusal));
             }
         }
     }
 
-    private void tell(Source source, Pool each) {
-        each.remarks().forEach(remark -> tell(source, remark));
-        String idle = each.idle();
-        if (!idle.isEmpty()) {
-            tell(source, new Remark(each.line(), false, "settings that place no key were left out: " + idle));
-        }
-    }
-
-    private void tell(Source source, Remark remark) {
-        warned |= remark.matters();
-        String line = Text.plain(source.name()) + ":" + remark.line() + ": " + remark;
-        boolean coloured = remark.matters() && terminal.errorScreen();
+    private void tell(Configuration configuration, Remark remark) {
+        warned |= remark.isWarning();
+        String line = Text.plain(configuration.name()) + ":" + remark.line() + ": " + remark;
+        boolean coloured = remark.isWarning() && terminal.errorScreen();
         terminal.error().println(coloured ? terminal.warning(line) : line);
     }
 }

@@ -12,10 +12,7 @@ import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.hash.HashTag;
-import dev.clockwise.imports.ImportFault;
-import dev.clockwise.imports.Importer;
-import dev.clockwise.imports.Importers;
-import dev.clockwise.imports.Source;
+import dev.clockwise.imports.Format;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.server.page.Lesson;
@@ -257,24 +254,22 @@ public final class TopologyOptions {
         try {
             return new NamedTopology(name, TopologyDocument.read(file));
         } catch (DocumentException e) {
-            Importer importer = importer(file);
-            if (importer == null) {
+            Format format = foreignFormat(file);
+            if (format == null) {
                 throw e;
             }
             throw new Fault(
-                    Text.plain(name) + " is no topology document but looks like " + importer.words()
+                    Text.plain(name) + " is no topology document but looks like " + format.description()
                             + ": write its document with clockwise import " + Text.shell(name) + " --out FILE first",
                     e);
         }
     }
 
-    /** The importer of the configuration of another system that a file seems to be; null where it seems to be none. */
-    private static @Nullable Importer importer(Path file) {
+    /** The format of another system that a file seems to have; null if there is none. */
+    private static @Nullable Format foreignFormat(Path file) {
         try {
-            Source source = Source.of(file.toString(), DocumentFile.read(file));
-            boolean meant = source.hasField("clockwise");
-            return meant ? null : Importers.recognized(source).orElse(null);
-        } catch (DocumentException | ImportFault e) {
+            return Format.guess(DocumentFile.read(file), file.toString()).orElse(null);
+        } catch (DocumentException e) {
             return null;
         }
     }

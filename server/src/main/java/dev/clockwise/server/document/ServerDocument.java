@@ -1,6 +1,6 @@
 package dev.clockwise.server.document;
 
-import dev.clockwise.topology.document.MappingDocument;
+import dev.clockwise.topology.document.SettingsDocument;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public record ServerDocument(@Nullable Admin admin, int threads, Duration drain,
      * @throws dev.clockwise.topology.document.DocumentException if the file cannot be read, or holds no such document
      */
     public static ServerDocument read(Path file) {
-        return of(MappingDocument.read(file, KIND), file);
+        return of(SettingsDocument.read(file, KIND), file);
     }
 
     /**
@@ -36,7 +36,7 @@ public record ServerDocument(@Nullable Admin admin, int threads, Duration drain,
      * @throws dev.clockwise.topology.document.DocumentException if it is none
      */
     public static ServerDocument parse(String document, Path file) {
-        return of(MappingDocument.parse(document, file.toString(), KIND), file);
+        return of(SettingsDocument.parse(document, file.toString(), KIND), file);
     }
 
     private static ServerDocument of(Mapping fields, Path file) {

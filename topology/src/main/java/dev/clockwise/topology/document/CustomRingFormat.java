@@ -130,7 +130,7 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
             if (scalar.text().equals(GIVEN)) {
                 return true;
             }
-            if (!scalar.quoted() && PlainText.isInteger(scalar.text())) {
+            if (!scalar.quoted() && UnquotedText.isInteger(scalar.text())) {
                 return false;
             }
         }

@@ -9,6 +9,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /** Reads JSON. */
 final class JsonTokens implements Tokens {
@@ -25,7 +26,11 @@ final class JsonTokens implements Tokens {
             .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .build();
 
-    /** What only those who wrote the parser can use. */
+    private static final JsonFactory LENIENT = FACTORY.rebuild()
+            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .build();
+
+    /** The parts of the parser's messages that do not help a user. */
     private static final Pattern JARGON = Pattern.compile(" \\((start marker at|for [A-Za-z]+ starting at) \\[.*]\\)"
             + "| \\(not recognized as one since[^)]*\\)"
             + "|: enable `[^`]*` to allow"
@@ -33,12 +38,12 @@ final class JsonTokens implements Tokens {
 
     private final String document;
     private final JsonParser parser;
-    private final boolean shown;
+    private final DocumentKind kind;
 
-    JsonTokens(String text, String document, boolean shown) {
+    JsonTokens(String text, String document, DocumentKind kind) {
         this.document = document;
-        this.shown = shown;
-        this.parser = FACTORY.createParser(ObjectReadContext.empty(), text);
+        this.kind = kind;
+        this.parser = (kind == DocumentKind.FOREIGN ? LENIENT : FACTORY).createParser(ObjectReadContext.empty(), text);
     }
 
     @Override
@@ -47,16 +52,11 @@ final class JsonTokens implements Tokens {
             JsonToken token = parser.nextToken();
             return token == null ? Token.of(Token.Kind.END, place(parser.currentLocation())) : token(token);
         } catch (JacksonException e) {
-            throw place(e.getLocation())
-                    .error(
-                            "not valid JSON"
-                                    + (shown
-                                            ? ": "
-                                                    + JARGON.matcher(e.getOriginalMessage())
-                                                            .replaceAll("")
-                                            : "")
-                                    + ": mend it here (a document that begins with { is read as JSON, not YAML)",
-                            e);
+            String why = kind == DocumentKind.SETTINGS
+                    ? ""
+                    : ": " + JARGON.matcher(e.getOriginalMessage()).replaceAll("");
+            String hint = kind == DocumentKind.FOREIGN ? "" : " (a document that begins with { is read as JSON, not YAML)";
+            throw place(e.getLocation()).error("not valid JSON" + why + ": mend it here" + hint, e);
         }
     }
 

@@ -74,7 +74,7 @@ final class NodeReader {
         if (value == null) {
             return node;
         }
-        boolean integer = value instanceof Scalar scalar && !scalar.quoted() && PlainText.isInteger(scalar.text());
+        boolean integer = value instanceof Scalar scalar && !scalar.quoted() && UnquotedText.isInteger(scalar.text());
         String text = integer ? ((Scalar) value).text() : value.optionalText(new Attribute(name, node));
         return value.place().check(() -> node.withAttribute(name, text), ": correct it, or leave the field out");
     }
@@ -84,7 +84,7 @@ final class NodeReader {
             return node;
         }
         Attribute what = new Attribute("weight", node);
-        if (!(value instanceof Scalar scalar) || !PlainText.isDecimal(scalar.text())) {
+        if (!(value instanceof Scalar scalar) || !UnquotedText.isDecimal(scalar.text())) {
             throw value.isNot(what, "a decimal number", ": write it as 1 or 2.5");
         }
         if (scalar.text().length() > LONGEST_NUMBER) {

@@ -72,7 +72,7 @@ record NumberField(PositionHash hash, String placement) implements PointField {
     }
 
     @Override
-    public void write(List<Position> points, Fields node) {
+    public void write(List<Position> points, MappingWriter node) {
         node.quotedText(
                 name(),
                 points.stream().map(point -> hash.number(point).toString()).collect(Collectors.joining(",")));

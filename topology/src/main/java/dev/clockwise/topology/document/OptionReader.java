@@ -66,7 +66,7 @@ final class OptionReader {
 
     /** A decimal number. */
     BigDecimal decimal(String name, Value value) {
-        if (value instanceof Scalar scalar && !scalar.quoted() && PlainText.isDecimal(scalar.text())) {
+        if (value instanceof Scalar scalar && !scalar.quoted() && UnquotedText.isDecimal(scalar.text())) {
             return new BigDecimal(scalar.text());
         }
         throw value.isNot(name, "a decimal number", ": write it as 1 or 2.5");
@@ -141,7 +141,7 @@ final class OptionReader {
             return Space.BITS_64;
         }
         boolean spelled = value instanceof Scalar scalar
-                && (scalar.quoted() || scalar.text().startsWith("2^") || PlainText.isInteger(scalar.text()));
+                && (scalar.quoted() || scalar.text().startsWith("2^") || UnquotedText.isInteger(scalar.text()));
         if (!spelled) {
             throw value.isNot("space", "a power of two or an integer", ": write it as 2^32 or 100");
         }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class OptionWriter {
 
     private final DocumentFormat format;
-    private final Fields options;
+    private final MappingWriter options;
 
-    OptionWriter(DocumentFormat format, Fields options) {
+    OptionWriter(DocumentFormat format, MappingWriter options) {
         this.format = format;
         this.options = options;
     }
@@ -79,7 +79,7 @@ final class OptionWriter {
     }
 
     void cut(String name, DigestCut cut) {
-        Fields fields = new Fields(format);
+        MappingWriter fields = new MappingWriter(format);
         if (cut.offset() != 0) {
             fields.number("offset", cut.offset());
         }

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A spot in a document, for messages. Immutable.
+ * A line and a column in a document, for messages. Immutable.
  *
  * @param document the document's name
  * @param line from 1
@@ -22,7 +22,12 @@ public record Place(String document, int line, int column) {
         return new DocumentException(document, line, column, problem, cause);
     }
 
-    /** What {@code step} gives; its refusal becomes an error at this place, followed by a remedy. */
+    /** The result of {@code step}. If it refuses an argument, that becomes an error at this place. */
+    public <T> T check(Supplier<T> step) {
+        return check(step, "");
+    }
+
+    /** The same, with a remedy at the end of the error. */
     public <T> T check(Supplier<T> step, String remedy) {
         try {
             return step.get();

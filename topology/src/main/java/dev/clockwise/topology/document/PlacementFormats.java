@@ -105,13 +105,13 @@ final class PlacementFormats {
                         + ": choose another rule; nothing was written"));
     }
 
-    static Fields write(PlacementRule rule, DocumentFormat format) {
+    static MappingWriter write(PlacementRule rule, DocumentFormat format) {
         return write(of(rule), rule, format);
     }
 
-    private static <R extends PlacementRule> Fields write(
+    private static <R extends PlacementRule> MappingWriter write(
             PlacementFormat<R> placement, PlacementRule rule, DocumentFormat format) {
-        Fields options = new Fields(format).text(placement.keyField(), placement.type());
+        MappingWriter options = new MappingWriter(format).text(placement.keyField(), placement.type());
         placement.write(placement.rules().cast(rule), new OptionWriter(format, options));
         return options;
     }

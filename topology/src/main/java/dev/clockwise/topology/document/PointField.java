@@ -34,5 +34,5 @@ interface PointField {
      *
      * @param points distinct and ascending, in the space of a placement that takes this field
      */
-    void write(List<Position> points, Fields node);
+    void write(List<Position> points, MappingWriter node);
 }

@@ -49,11 +49,11 @@ record PointListField(String name, String placement) implements PointField {
 
     /** Whether every reader takes the text for the same number. */
     private static boolean isPlainPoint(String text) {
-        return text.startsWith("0x") || PlainText.isInteger(text);
+        return text.startsWith("0x") || UnquotedText.isInteger(text);
     }
 
     @Override
-    public void write(List<Position> points, Fields node) {
+    public void write(List<Position> points, MappingWriter node) {
         node.integers(name, points.stream().map(Position::toBigInteger));
     }
 }

@@ -31,7 +31,7 @@ record RangeField(String name, String placement) implements PointField {
     }
 
     @Override
-    public void write(List<Position> points, Fields node) {
+    public void write(List<Position> points, MappingWriter node) {
         node.quotedText(
                 name, Ranges.of(points.stream().mapToLong(Position::low)).toString());
     }

@@ -1,7 +1,7 @@
 package dev.clockwise.topology.document;
 
 /**
- * A step of a document: names of fields, and values that are no collections, are scalars.
+ * A token of a document: names of fields, and values that are no collections, are scalars.
  *
  * @param text of a scalar, unescaped; else empty
  * @param quoted whether a scalar was written in quotes

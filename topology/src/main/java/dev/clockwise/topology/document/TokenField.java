@@ -32,7 +32,7 @@ record TokenField(String name, String placement) implements PointField {
     }
 
     @Override
-    public void write(List<Position> points, Fields node) {
+    public void write(List<Position> points, MappingWriter node) {
         ByteBuffer bytes = ByteBuffer.allocate(Math.multiplyExact(Long.BYTES, points.size()));
         points.forEach(point -> bytes.putLong(point.low()));
         node.quotedText(name, encode(bytes.array()));

@@ -62,7 +62,7 @@ public final class TopologyDocument {
     }
 
     private static Topology parseText(String document, String name) {
-        return new TopologyReader(Tokens.of(document, name, true)).read();
+        return new TopologyReader(Tokens.of(document, name, DocumentKind.TOPOLOGY)).read();
     }
 
     /**

@@ -61,10 +61,7 @@ final class TopologyReader {
                 none.require(OWNER, required);
             }
         }
-        Token end = values.next();
-        if (end.kind() != Token.Kind.END) {
-            throw end.place().error("a file holds one document (more begins here): remove what follows the first");
-        }
+        values.requireEnd();
         return topology(root.place());
     }
 

@@ -25,7 +25,7 @@ final class TopologyWriter {
 
     String write(Topology topology) {
         requireWritable(topology);
-        Fields head = new Fields(format)
+        MappingWriter head = new MappingWriter(format)
                 .number("clockwise", TopologyReader.VERSION)
                 .number("epoch", topology.epoch())
                 .plain("placement", placement(topology))
@@ -47,7 +47,7 @@ final class TopologyWriter {
 
     /** On one line, or one option a line where that would be long. */
     private String placement(Topology topology) {
-        Fields options = PlacementFormats.write(topology.rule(), format);
+        MappingWriter options = PlacementFormats.write(topology.rule(), format);
         String line = options.onOneLine();
         if (line.length() <= LONGEST_LINE) {
             return line;
@@ -148,8 +148,8 @@ final class TopologyWriter {
         }
     }
 
-    private Fields fields(Node node, Optional<PointField> pointField) {
-        Fields fields = new Fields(format).text("id", node.id());
+    private MappingWriter fields(Node node, Optional<PointField> pointField) {
+        MappingWriter fields = new MappingWriter(format).text("id", node.id());
         if (node.address() != null) {
             fields.text("address", node.address());
         }
@@ -160,7 +160,7 @@ final class TopologyWriter {
             fields.text("zone", node.zone());
         }
         node.attributes().forEach((name, value) -> {
-            if (PlainText.isInteger(value)) {
+            if (UnquotedText.isInteger(value)) {
                 fields.plain(name, value);
             } else {
                 fields.text(name, value);

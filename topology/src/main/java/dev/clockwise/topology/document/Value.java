@@ -49,7 +49,7 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
     record Mapping(Map<String, Field> fields, Place place) implements Value {
 
         /** A field's value, and where its name stands. */
-        record Field(Place name, Value value) {}
+        public record Field(Place name, Value value) {}
 
         @Override
         public String shown() {
@@ -136,9 +136,9 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
             throw isNot(what, "text", remedy);
         }
         String text = scalar.text();
-        String meaning = scalar.quoted() ? null : PlainText.otherMeaning(text);
+        String meaning = scalar.quoted() ? null : UnquotedText.otherMeaning(text);
         if (meaning != null) {
-            throw meaning.equals(PlainText.NOTHING)
+            throw meaning.equals(UnquotedText.NOTHING)
                     ? isNot(what, "text", remedy)
                     : place().error(what + " must be text (was " + scalar.shown() + ", which can be read as " + meaning
                             + "): quote it as " + Shown.quoted(text));
@@ -152,7 +152,7 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
     /** A text that no message shows; without quotes only where nothing else can be meant. */
     default String secret(Object what) {
         boolean plain = this instanceof Scalar scalar
-                && (scalar.quoted() || PlainText.otherMeaning(scalar.text()) == null)
+                && (scalar.quoted() || UnquotedText.otherMeaning(scalar.text()) == null)
                 && DocumentText.isWellFormed(scalar.text());
         if (!plain) {
             throw place().error(what + " must be text (what it was is not shown): write it in quotes");
@@ -173,7 +173,7 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
     /** A whole number. */
     default long integer(Object what, long least, long greatest) {
         String limit = "an integer from " + least + " to " + greatest;
-        if (!(this instanceof Scalar scalar) || scalar.quoted() || !PlainText.isInteger(scalar.text())) {
+        if (!(this instanceof Scalar scalar) || scalar.quoted() || !UnquotedText.isInteger(scalar.text())) {
             throw isNot(what, limit, ": write it in digits, without quotes");
         }
         String digits = scalar.text();

@@ -36,12 +36,20 @@ final class ValueReader {
         this.maxDepth = maxDepth;
     }
 
-    /** The next step, unread. */
+    /** The next token, unread. */
     Token next() {
         return tokens.next();
     }
 
-    /** The part that begins with the next step. */
+    /** Refuses anything after the first document. */
+    void requireEnd() {
+        Token end = tokens.next();
+        if (end.kind() != Token.Kind.END) {
+            throw end.place().error("a file holds one document (more begins here): remove what follows the first");
+        }
+    }
+
+    /** The part that begins with the next token. */
     Value read() {
         return read(tokens.next());
     }

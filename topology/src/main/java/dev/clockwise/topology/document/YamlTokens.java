@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlVersionException;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
-/** Reads YAML. What makes a text mean something else than it seems to say is refused. */
+/** Reads YAML. Only foreign documents may have anchors, aliases, tags and values of several lines. */
 final class YamlTokens implements Tokens {
 
     /**
@@ -27,13 +27,14 @@ final class YamlTokens implements Tokens {
 
     private final String document;
     private final ParserImpl parser;
-    private final boolean shown;
+    private final DocumentKind kind;
+    private final YamlAnchors anchors = new YamlAnchors();
     private boolean inDocument;
     private Place last;
 
-    YamlTokens(String text, String document, boolean shown) {
+    YamlTokens(String text, String document, DocumentKind kind) {
         this.document = document;
-        this.shown = shown;
+        this.kind = kind;
         this.last = new Place(document, 1, 1);
         LoadSettings settings = LoadSettings.builder()
                 .setBufferSize(Math.min(BUFFER, text.length() + 1))
@@ -44,6 +45,12 @@ final class YamlTokens implements Tokens {
 
     @Override
     public Token next() {
+        Token token = anchors.isRepeating() ? anchors.repeat() : parse();
+        anchors.record(token);
+        return token;
+    }
+
+    private Token parse() {
         while (true) {
             Event event = event();
             last = place(event.getStartMark());
@@ -108,11 +115,12 @@ final class YamlTokens implements Tokens {
     private Token begin(NodeEvent event) {
         boolean alias = event.getEventId() == Event.ID.Alias;
         if (alias || event.getAnchor().isPresent()) {
-            String name = (alias ? "*" : "&")
-                    + event.getAnchor().map(Object::toString).orElse("");
-            throw last.error(
-                    (alias ? "aliases" : "anchors") + " are not allowed (was " + (shown ? Shown.cut(name) : NOT_SHOWN)
-                            + "): write the value out where it is used, or in quotes where it is text");
+            String name = event.getAnchor().map(Object::toString).orElse("");
+            refuseAnchor(alias, name);
+            if (alias) {
+                return anchors.alias(name, last);
+            }
+            anchors.anchor(name);
         }
         if (event instanceof ScalarEvent scalar) {
             refuseTag(scalar.getTag());
@@ -123,16 +131,24 @@ final class YamlTokens implements Tokens {
         return Token.of(mapping ? Token.Kind.MAPPING : Token.Kind.SEQUENCE, last);
     }
 
+    private void refuseAnchor(boolean alias, String name) {
+        if (kind != DocumentKind.FOREIGN) {
+            String shown = kind == DocumentKind.TOPOLOGY ? Shown.cut((alias ? "*" : "&") + name) : NOT_SHOWN;
+            throw last.error((alias ? "aliases" : "anchors") + " are not allowed (was " + shown
+                    + "): write the value out where it is used, or in quotes where it is text");
+        }
+    }
+
     private void refuseTag(Optional<String> tag) {
-        if (tag.isPresent()) {
-            throw last.error("tags are not allowed (was " + (shown ? Shown.quoted(tag.get()) : NOT_SHOWN)
+        if (tag.isPresent() && kind != DocumentKind.FOREIGN) {
+            throw last.error("tags are not allowed (was " + (kind == DocumentKind.TOPOLOGY ? Shown.quoted(tag.get()) : NOT_SHOWN)
                     + "): remove it, and quote the value where it is text");
         }
     }
 
     private Token scalar(ScalarEvent scalar) {
         int end = place(scalar.getEndMark()).line();
-        if (end != last.line()) {
+        if (end != last.line() && kind != DocumentKind.FOREIGN) {
             throw last.error("a value must end on the line on which it begins (this one reaches to line " + end
                     + "): write a line break as \\n in double quotes, or mind the indentation of the next line");
         }

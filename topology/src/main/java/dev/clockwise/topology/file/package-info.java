@@ -1,4 +1,9 @@
-/** A topology document in a file, agreed on by the processes of one host. */
+/**
+ * A topology in a file that the processes of one host share. Start at {@link FileTopologySource}.
+ * It polls the file's {@code FileStamp} to see changes.
+ * To write, it takes the {@code LockFile} and compares epochs. Then {@code FileReplacement} swaps the file in one step.
+ * {@link FileRights} gives the new file the rights of the old one.
+ */
 @NullMarked
 package dev.clockwise.topology.file;
 

@@ -35,7 +35,7 @@ class PointLimitsTest {
     }
 
     private static void requireUnreadable(int nodes, PointField field, List<Position> points, String message) {
-        Fields fields = new Fields(DocumentFormat.JSON);
+        MappingWriter fields = new MappingWriter(DocumentFormat.JSON);
         field.write(points, fields);
         String named = fields.lines().get(0);
         String document = IntStream.range(0, nodes)

@@ -165,7 +165,7 @@ class RangesTest {
         Place place = new Place("t.yaml", 1, 2);
         List<Position> points = LongStream.of(0, 1, 2, 7).mapToObj(Position::of).toList();
         assertThat(field.read("slots", new Scalar("7,0-2", true, place))).hasSameElementsAs(points);
-        Fields fields = new Fields(DocumentFormat.YAML);
+        MappingWriter fields = new MappingWriter(DocumentFormat.YAML);
         field.write(points, fields);
         assertThat(fields.lines()).containsExactly("slots: \"0-2,7\"");
         assertThatThrownBy(() -> field.read("slots", new Scalar("0-1048576", true, place)))

@@ -15,7 +15,7 @@ class TokenFieldTest {
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
     private static String written(List<Position> points) {
-        Fields fields = new Fields(DocumentFormat.JSON);
+        MappingWriter fields = new MappingWriter(DocumentFormat.JSON);
         TokenField.TOKENS.write(points, fields);
         String line = fields.lines().get(0);
         assertThat(line).startsWith("\"tokens\": \"").endsWith("\"");

@@ -4,17 +4,17 @@ import dev.clockwise.topology.document.Value.Mapping;
 import java.nio.file.Path;
 
 /**
- * Reads a document of another kind than topologies, YAML or JSON, as strictly as those: its fields, each with its place,
- * for a reader that knows them. No message shows a value that could be a secret. Its version is that of all formats of Clockwise, in the field {@code clockwise}.
+ * Reads a document of Clockwise that is not a topology, such as the server document. It is as strict as the reader of
+ * topologies and needs the same version in the field {@code clockwise}. No message shows a value that could be a secret.
  *
  * <p>All methods are safe for any thread. Reading takes O(bytes) time, and memory in proportion to the document.
  */
-public final class MappingDocument {
+public final class SettingsDocument {
 
     /** So deep may collections lie in each other. */
     private static final int MAX_DEPTH = 8;
 
-    private MappingDocument() {}
+    private SettingsDocument() {}
 
     /**
      * The fields of a file.
@@ -36,7 +36,7 @@ public final class MappingDocument {
      * @throws DocumentException if it is malformed, no mapping, or of another version
      */
     public static Mapping parse(String document, String name, String kind) {
-        ValueReader values = new ValueReader(Tokens.of(document, name, false), MAX_DEPTH);
+        ValueReader values = new ValueReader(Tokens.of(document, name, DocumentKind.SETTINGS), MAX_DEPTH);
         String remedy = ": begin it with clockwise: " + TopologyReader.VERSION;
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
@@ -46,10 +46,7 @@ public final class MappingDocument {
         if (!(value instanceof Mapping mapping)) {
             throw value.isNot(kind, "a mapping", remedy);
         }
-        Token end = values.next();
-        if (end.kind() != Token.Kind.END) {
-            throw end.place().error("a file holds one document (more begins here): remove what follows the first");
-        }
+        values.requireEnd();
         TopologyReader.requireVersion(mapping.require(kind, "clockwise"));
         return mapping;
     }

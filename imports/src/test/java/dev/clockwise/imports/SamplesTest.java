@@ -10,25 +10,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole configurations: what is read of each, and each word that is said of it. */
-class ConfigurationsTest {
+class SamplesTest {
 
     static List<String> all() {
-        return Configurations.ALL;
+        return Samples.ALL;
     }
 
     @ParameterizedTest
     @MethodSource("all")
     void isReadAsExpected(String name) {
-        Source source = Configurations.source(name);
-        assertThat(Configurations.listing(Importers.of(source).read(source)))
-                .isEqualTo(Configurations.text(name + ".expected"));
+        Source source = Samples.source(name);
+        assertThat(Samples.listing(Samples.format(source).read(source)))
+                .isEqualTo(Samples.text(name + ".expected"));
     }
 
     @ParameterizedTest
     @MethodSource("all")
     void isRecognizedByOneImporterAlone(String name) {
-        Source source = Configurations.source(name);
-        assertThat(Importers.all())
+        Source source = Samples.source(name);
+        assertThat(Format.values())
                 .filteredOn(importer -> importer.recognizes(source))
                 .hasSize(1);
     }
@@ -36,9 +36,9 @@ class ConfigurationsTest {
     @ParameterizedTest
     @MethodSource("all")
     void itsTopologiesAreWrittenAndReadBack(String name) {
-        Source source = Configurations.source(name);
-        for (Pool pool : Importers.of(source).read(source)) {
-            if (pool.refusal() == null) {
+        Source source = Samples.source(name);
+        for (Pool pool : Samples.format(source).read(source)) {
+            if (pool.refusal().isEmpty()) {
                 Topology topology = pool.topology();
                 String document = TopologyDocument.write(topology, DocumentFormat.YAML);
                 assertThat(TopologyDocument.parse(document, "written")).isEqualTo(topology);

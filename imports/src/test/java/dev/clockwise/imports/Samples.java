@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The configurations among the test resources, each with what is read of it beside it. */
-final class Configurations {
+final class Samples {
 
     /** All, by the names of their files. */
     static final List<String> ALL = List.of(
@@ -25,7 +25,7 @@ final class Configurations {
             "mcrouter.json",
             "mcrouter-words.json");
 
-    private Configurations() {}
+    private Samples() {}
 
     static Source source(String name) {
         return Source.of(name, bytes(name));
@@ -35,8 +35,12 @@ final class Configurations {
         return Source.of("t", text.getBytes(StandardCharsets.UTF_8));
     }
 
+    static Format format(Source source) {
+        return Format.guess(source.text().getBytes(StandardCharsets.UTF_8), source.name()).orElseThrow();
+    }
+
     static byte[] bytes(String name) {
-        try (InputStream in = Configurations.class.getResourceAsStream("/imports/" + name)) {
+        try (InputStream in = Samples.class.getResourceAsStream("/imports/" + name)) {
             if (in == null) {
                 throw new IllegalArgumentException("no configuration " + name + " is among the test resources");
             }
@@ -66,9 +70,6 @@ final class Configurations {
                             .append(' ')
                             .append(remark)
                             .append('\n'));
-            if (!pool.idle().isEmpty()) {
-                listing.append("  idle ").append(pool.idle()).append('\n');
-            }
         }
         return listing.toString();
     }

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 /**
  * The fields of one mapping, spelled in a format, in the order in which they were added. Not safe for several threads.
  */
-final class Fields {
+final class MappingWriter {
 
-    /** Texts that every YAML reader takes as they are, once {@link PlainText} has been asked as well. */
+    /** Texts that every YAML reader takes as they are, once {@link UnquotedText} has been asked as well. */
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z_][A-Za-z0-9_./-]*");
 
     private static final int SAFE_BITS = 53;
@@ -20,42 +20,42 @@ final class Fields {
     private final DocumentFormat format;
     private final List<String> fields = new ArrayList<>();
 
-    Fields(DocumentFormat format) {
+    MappingWriter(DocumentFormat format) {
         this.format = format;
     }
 
-    Fields text(String name, String value) {
+    MappingWriter text(String name, String value) {
         return plain(name, spelled(value));
     }
 
     /** A text in quotes, for one that is no words. */
-    Fields quotedText(String name, String value) {
+    MappingWriter quotedText(String name, String value) {
         return plain(name, quoted(value));
     }
 
-    Fields number(String name, long value) {
+    MappingWriter number(String name, long value) {
         return plain(name, Long.toString(value));
     }
 
     /** An integer of any size, in quotes where readers that know only doubles would change it. */
-    Fields integer(String name, BigInteger value) {
+    MappingWriter integer(String name, BigInteger value) {
         return plain(name, spelled(value));
     }
 
-    Fields integers(String name, Stream<BigInteger> values) {
-        return plain(name, values.map(Fields::spelled).collect(Collectors.joining(", ", "[", "]")));
+    MappingWriter integers(String name, Stream<BigInteger> values) {
+        return plain(name, values.map(MappingWriter::spelled).collect(Collectors.joining(", ", "[", "]")));
     }
 
-    Fields texts(String name, List<String> values) {
+    MappingWriter texts(String name, List<String> values) {
         return plain(name, values.stream().map(this::spelled).collect(Collectors.joining(", ", "[", "]")));
     }
 
-    Fields mapping(String name, Fields value) {
+    MappingWriter mapping(String name, MappingWriter value) {
         return plain(name, value.onOneLine());
     }
 
     /** A value that is spelled already, on this line or on those that follow. */
-    Fields plain(String name, String value) {
+    MappingWriter plain(String name, String value) {
         fields.add(spelled(name) + (value.startsWith("\n") ? ":" : ": ") + value);
         return this;
     }
@@ -70,7 +70,7 @@ final class Fields {
 
     private String spelled(String text) {
         boolean plain =
-                format == DocumentFormat.YAML && PLAIN.matcher(text).matches() && PlainText.otherMeaning(text) == null;
+                format == DocumentFormat.YAML && PLAIN.matcher(text).matches() && UnquotedText.otherMeaning(text) == null;
         return plain ? text : quoted(text);
     }
 

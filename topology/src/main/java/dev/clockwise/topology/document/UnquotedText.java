@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What a value without quotes can mean to one YAML reader or another, by version 1.1 or 1.2 or as JSON. */
-final class PlainText {
+final class UnquotedText {
 
     static final String NOTHING = "nothing";
 
@@ -29,7 +29,7 @@ final class PlainText {
     /** Beyond this, a text is hardly meant as a number, and matching it would nest deeply. */
     private static final int LONGEST_NUMBER = 64;
 
-    private PlainText() {}
+    private UnquotedText() {}
 
     /** Whether the text is a whole number in its one usual spelling, which every reader takes for the same. */
     static boolean isInteger(String text) {

@@ -1,0 +1,43 @@
+package dev.clockwise.topology.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ForeignDocumentTest {
+
+    private static List<Value> items(String text, DocumentFormat format) {
+        return ForeignDocument.parse(text, "t", format).sequence("it").items();
+    }
+
+    @Test
+    void anAliasIsTheValueOfItsAnchor() {
+        List<Value> items = items("[&a x, &b {k: [*a, z]}, *b, *a]", DocumentFormat.YAML);
+        assertThat(items.subList(2, items.size())).containsExactly(items.get(1), items.get(0));
+    }
+
+    @Test
+    void yamlMayHaveTagsAndValuesOfSeveralLines() {
+        assertThat(items("- !ignore a\n- |\n  b\n  c\n", DocumentFormat.YAML))
+                .extracting(value -> value.text("it"))
+                .containsExactly("a", "b\nc\n");
+    }
+
+    @Test
+    void jsonMayHaveCommentsAndTrailingCommas() {
+        assertThat(items("// two\n[1, 2,]", DocumentFormat.JSON)).hasSize(2);
+    }
+
+    @Test
+    void aliasesCannotGrowWithoutEnd() {
+        assertThatThrownBy(() -> items("&a [*a]", DocumentFormat.YAML)).hasMessageContaining("at most 100 deep");
+        StringBuilder doubling = new StringBuilder("- &a0 x\n");
+        for (int i = 0; i < 60; i++) {
+            doubling.append("- &a" + (i + 1) + " [*a" + i + ", *a" + i + "]\n");
+        }
+        assertThatThrownBy(() -> items(doubling.toString(), DocumentFormat.YAML))
+                .hasMessageContaining("at most 1048576 values");
+    }
+}
