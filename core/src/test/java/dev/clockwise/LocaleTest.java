@@ -27,7 +27,7 @@ class LocaleTest {
                 List.of(Boundary.values()).toString(),
                 List.of(Tie.values()).toString(),
                 List.of(Method.values()).toString(),
-                List.of(HashFunction.values()).toString(),
+                HashFunction.standard().toString(),
                 RingRule.NATIVE.canonical(),
                 Node.quoted("I\1"),
                 ring.owner("İı").id());

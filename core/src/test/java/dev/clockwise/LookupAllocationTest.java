@@ -1,7 +1,6 @@
 package dev.clockwise;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.clockwise.hash.HashFunction;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Promise 8: a lookup by a numeric hash in a narrow space allocates nothing. */
@@ -139,11 +137,15 @@ class LookupAllocationTest {
         assertThat(owned[0]).isEqualTo(2 * LOOKUPS);
     }
 
+    @Test
+    void ofEachNumericHash() {
+        HashFunction.standard().stream()
+                .filter(HashFunction::isNumeric)
+                .forEach(LookupAllocationTest::assertHashAllocatesNothing);
+    }
+
     /** Functions that read text have a buffer of the thread; the key has bytes that are not UTF-8. */
-    @ParameterizedTest
-    @EnumSource
-    void ofEachNumericHash(HashFunction function) {
-        assumeThat(function.isNumeric()).isTrue();
+    static void assertHashAllocatesNothing(HashFunction function) {
         PositionHash hash = PositionHash.of(function, Space.modulus(1_000));
         byte[] key = "user:ключ:😀:1234567".getBytes(StandardCharsets.UTF_8);
         key[7] = 0;

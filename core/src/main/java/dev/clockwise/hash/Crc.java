@@ -2,7 +2,7 @@ package dev.clockwise.hash;
 
 import java.util.zip.CRC32;
 
-/** Cyclic redundancy checks, and what is made of them. Safe for any thread. */
+/** Cyclic redundancy checks. Safe for any thread. */
 final class Crc {
 
     private static final int POLYNOMIAL_16 = 0x1021;
@@ -17,16 +17,11 @@ final class Crc {
 
     /** CRC-16/XMODEM: polynomial 0x1021, initial value 0, neither reflected nor inverted. */
     static int crc16(byte[] bytes, int offset, int length) {
-        return crc16Unmasked(bytes, offset, length) & 0xffff;
-    }
-
-    /** The same in a register of 32 bits that is never cut to 16; its lower 16 bits are those of CRC-16/XMODEM. */
-    static int crc16Unmasked(byte[] bytes, int offset, int length) {
         int crc = 0;
         for (int i = offset; i < offset + length; i++) {
             crc = (crc << 8) ^ TABLE_16[((crc >>> 8) ^ bytes[i]) & 0xff];
         }
-        return crc;
+        return crc & 0xffff;
     }
 
     static int crc32(byte[] bytes, int offset, int length) {
@@ -34,11 +29,6 @@ final class Crc {
         crc.reset();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();
-    }
-
-    /** The upper half of CRC-32 without its sign. */
-    static int crc15(byte[] bytes, int offset, int length) {
-        return (crc32(bytes, offset, length) >>> 16) & 0x7fff;
     }
 
     private static char[] table16() {

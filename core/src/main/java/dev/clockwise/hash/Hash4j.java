@@ -19,10 +19,6 @@ final class Hash4j {
         return Hashing.xxh32().hashBytesToInt(bytes, offset, length);
     }
 
-    static long farmNa(byte[] bytes, int offset, int length) {
-        return Hashing.farmHashNa().hashBytesToLong(bytes, offset, length);
-    }
-
     static int murmur3x32(byte[] bytes, int offset, int length) {
         return Hashing.murmur3_32().hashBytesToInt(bytes, offset, length);
     }

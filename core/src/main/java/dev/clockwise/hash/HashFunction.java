@@ -1,177 +1,98 @@
 package dev.clockwise.hash;
 
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A named hash function from bytes to a digest of fixed length.
  *
- * <p>A digest is a row of bytes. Functions that give an integer ({@link #isNumeric()}) have that integer's big-endian
- * bytes as their digest, so that "the first 4 bytes, big-endian" means its upper half. Deterministic on every machine;
- * safe for any thread. The numeric functions allocate nothing; MD5 and SHA come from the JDK, which allocates for each
- * digest.
+ * <p>A digest is a row of bytes. A {@linkplain #isNumeric() numeric} function gives an integer, and its digest is that
+ * integer in big-endian order. The numeric functions here allocate nothing. The others allocate each digest.
  *
- * <p>Several functions are the deviations of one program from a standard function, kept so that its mapping can be had.
- * <em>Signed</em> means that a byte is widened with its sign, as C does where {@code char} has one: the results differ
- * from the standard for bytes of 0x80 or more. <em>UTF-16</em> means that the bytes are read as UTF-8 and the units of
- * their text are hashed, as Java and JavaScript do; where they are not UTF-8, they are read as {@code new String(bytes,
- * UTF_8)} reads them, with U+FFFD in place of what is malformed. <em>Avalanche</em> means {@link HaproxyHash#fullHash}
- * of the result.
+ * <p>The standard functions are the constants of this class. The module {@code clockwise-dialects} adds those of other
+ * systems. A function equals only itself, so make it once. Immutable and safe for any thread.
  */
-@SuppressWarnings("ImmutableEnumChecker") // the fields are references to static methods and to a method of this enum
-public enum HashFunction {
-    /** XXH3, 64 bits, seed 0 (Yann Collet, xxHash 0.8): the hash of native placements. */
-    XXH3_64(64, Hash4j::xxh3),
-    /** XXH64, seed 0: the hash of Envoy. */
-    XXH64(64, Hash4j::xxh64),
-    /** XXH32, seed 0. */
-    XXH32(32, Hash4j::xxh32),
-    /** FarmHash Fingerprint64 (Geoff Pike), as in Guava. */
-    FARM_FINGERPRINT64(64, Hash4j::farmNa),
-    /** MurmurHash3 x86, 32 bits, seed 0. */
-    MURMUR3_32(32, Hash4j::murmur3x32),
-    /** MurmurHash3 x86, 32 bits, seed 0xdeadbeef times the length: libmemcached's {@code murmur3}. */
-    MURMUR3_32_LENGTH_SEED(32, Murmur3::lengthSeed),
-    /**
-     * MurmurHash3 x86, 32 bits, seed 0x01000193, over the length as 4 bytes, big-endian, and the bytes; its absolute
-     * value, and 0 for -2^31: Hazelcast's hash of a text.
-     */
-    MURMUR3_31_LENGTH_PREFIX(31, Murmur3::lengthPrefix),
-    /** MurmurHash3 x86, 32 bits, seed 0, over the low byte of each code point: pymemcache. */
-    MURMUR3_32_CODE_POINT_LOW_BYTES(32, Murmur3::codePointLowBytes),
-    /** MurmurHash3 x86, 32 bits, seed 0xfff, over the low byte of each UTF-16 unit: node-hashring. */
-    MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF(32, Murmur3::utf16LowBytes),
-    /**
-     * The token of Cassandra's Murmur3Partitioner: h1 of MurmurHash3 x64, seed 0, signed in the bytes beyond the last
-     * whole 16; -2^63 for no bytes, and 2^63 - 1 where other bytes would give -2^63. As two's complement.
-     */
-    MURMUR3_64_CASSANDRA(64, Murmur3::cassandra),
-    /** MurmurHash3 x64, 128 bits, seed 0; its digest is h1 then h2, each little-endian, as the reference writes it. */
-    MURMUR3_128(128, Hash4j::murmur3x128),
-    /** MurmurHash2, 32 bits, seed 0xdeadbeef times the length: libmemcached's and twemproxy's {@code murmur}. */
-    MURMUR2_32_LENGTH_SEED(32, Murmur2::lengthSeed),
-    /** The lower 31 bits of MurmurHash2, 32 bits, seed 0x9747b28c: Kafka's default partitioner. */
-    MURMUR2_31_SEED_9747B28C(31, Murmur2::seed9747b28c),
-    /** MurmurHash64A, seed 0x1234abcd: ShardedJedis. */
-    MURMUR64A_SEED_1234ABCD(64, Murmur2::seed1234abcd),
-    /** MurmurHash64A, seed 0xf9f198ef (4193360111): mcrouter's Ch3, and its endpoints in Rendezvous. */
-    MURMUR64A_SEED_F9F198EF(64, Murmur2::seedF9f198ef),
-    /** MurmurHash64A, seed 0xa205b064 (2718281828): mcrouter's keys in Rendezvous. */
-    MURMUR64A_SEED_A205B064(64, Murmur2::seedA205b064),
-    /** MurmurHash64A, seed 0xc70f6907: Envoy's MURMUR_HASH_2, and GCC's {@code std::hash}. */
-    MURMUR64A_SEED_C70F6907(64, Murmur2::seedC70f6907),
-    /** CRC-16/XMODEM (polynomial 0x1021, from 0, not reflected), as Redis Cluster uses it. */
-    CRC16(16, Crc::crc16),
-    /**
-     * CRC-16/XMODEM by its table in a register of 32 bits, whose upper half is never cleared: twemproxy's {@code
-     * crc16}.
-     */
-    CRC16_UNMASKED(32, Crc::crc16Unmasked),
-    /** CRC-32 as in zlib (ISO 3309). */
-    CRC32(32, Crc::crc32),
-    /** CRC-32, avalanche: HAProxy. */
-    CRC32_AVALANCHE(32, HaproxyHash::crc32Avalanche),
-    /**
-     * Bits 16 to 30 of CRC-32: libmemcached's {@code crc}, twemproxy's {@code crc32}, and many modulo clients of
-     * memcached.
-     */
-    CRC15(15, Crc::crc15),
-    /** FNV-1, 32 bits, over unsigned bytes. */
-    FNV1_32(32, Fnv::fnv1x32),
-    /** FNV-1, 32 bits, signed: libmemcached and twemproxy. */
-    FNV1_32_SIGNED(32, Fnv::fnv1x32Signed),
-    /** FNV-1, 32 bits, UTF-16: spymemcached and xmemcached. */
-    FNV1_32_UTF16(32, Utf16Hash::fnv1x32),
-    /** FNV-1a, 32 bits, over unsigned bytes. */
-    FNV1A_32(32, Fnv::fnv1ax32),
-    /** FNV-1a, 32 bits, signed: libmemcached, twemproxy and PHP's memcache. */
-    FNV1A_32_SIGNED(32, Fnv::fnv1ax32Signed),
-    /** FNV-1a, 32 bits, UTF-16: spymemcached and xmemcached. */
-    FNV1A_32_UTF16(32, Utf16Hash::fnv1ax32),
-    /** FNV-1, 64 bits, over unsigned bytes. */
-    FNV1_64(64, Fnv::fnv1x64),
-    /** The lower 32 bits of FNV-1, 64 bits, signed: libmemcached's and twemproxy's {@code fnv1_64}. */
-    FNV1_64_LOW32_SIGNED(32, Fnv::fnv1x64SignedLow32),
-    /** The lower 32 bits of FNV-1, 64 bits, UTF-16: spymemcached and xmemcached. */
-    FNV1_64_LOW32_UTF16(32, Utf16Hash::fnv1x64Low32),
-    /** FNV-1a, 64 bits, over unsigned bytes. */
-    FNV1A_64(64, Fnv::fnv1ax64),
-    /** The lower 32 bits of FNV-1a, 64 bits, signed: libmemcached's and twemproxy's {@code fnv1a_64}. */
-    FNV1A_64_LOW32_SIGNED(32, Fnv::fnv1ax64SignedLow32),
-    /** The lower 32 bits of FNV-1a, 64 bits, UTF-16: spymemcached and xmemcached. */
-    FNV1A_64_LOW32_UTF16(32, Utf16Hash::fnv1ax64Low32),
-    /** Bob Jenkins's one-at-a-time, signed: the default of libmemcached. */
-    ONE_AT_A_TIME(32, Jenkins::oneAtATime),
-    /** Bob Jenkins's one-at-a-time, over unsigned bytes: xmemcached. */
-    ONE_AT_A_TIME_UNSIGNED(32, Jenkins::oneAtATimeUnsigned),
-    /** Bob Jenkins's lookup3 ({@code hashlittle}), seed 13: libmemcached's and twemproxy's {@code jenkins}. */
-    LOOKUP3_SEED_13(32, Jenkins::lookup3Seed13),
-    /** Paul Hsieh's SuperFastHash, from 0, of which only the last of three bytes left over is signed: twemproxy. */
-    HSIEH(32, Hsieh::hash),
-    /** The hash of sdbm, over unsigned bytes: HAProxy. */
-    SDBM(32, HaproxyHash::sdbm),
-    /** The hash of sdbm, avalanche: the default of HAProxy's consistent hashing. */
-    SDBM_AVALANCHE(32, HaproxyHash::sdbmAvalanche),
-    /** Daniel Bernstein's hash, times 33 from 5381, over unsigned bytes: HAProxy. */
-    DJB2(32, HaproxyHash::djb2),
-    /** Daniel Bernstein's hash, avalanche: HAProxy. */
-    DJB2_AVALANCHE(32, HaproxyHash::djb2Avalanche),
-    /** Willy Tarreau's wt6: HAProxy. */
-    WT6(32, HaproxyHash::wt6),
-    /** Willy Tarreau's wt6, avalanche: HAProxy. */
-    WT6_AVALANCHE(32, HaproxyHash::wt6Avalanche),
-    /** Java's {@code String.hashCode} as an unsigned number: spymemcached's and xmemcached's NATIVE_HASH. */
-    JAVA_HASH_CODE(32, Utf16Hash::javaHashCode),
-    /**
-     * The absolute value of Java's {@code String.hashCode}: memjs.
-     * It has 31 bits but for that of -2^31, which is 2^31.
-     */
-    JAVA_HASH_CODE_ABS(31, Utf16Hash::javaHashCodeAbs),
-    /** The hash of ELF object files, UTF-16: xmemcached. */
-    ELF_UTF16(28, Utf16Hash::elf),
-    /** The lower 31 bits of Robert Sedgewick's hash, UTF-16: xmemcached. */
-    RS_UTF16(31, Utf16Hash::rs),
-    /** The hash of Lua 5.1, in 64 bits of which the lower 32 are kept, UTF-16: xmemcached. */
-    LUA_UTF16(32, Utf16Hash::lua),
-    /** The old hash of MySQL, UTF-16: xmemcached. */
-    MYSQL_UTF16(32, Utf16Hash::mysql),
-    /** MD5 (RFC 1321). */
-    MD5(128, JdkDigest.MD5::of),
-    /**
-     * The absolute value of MD5, big-endian in two's complement: the token of Cassandra's RandomPartitioner. It has
-     * 127 bits but for that of -2^127, which is 2^127.
-     */
-    MD5_ABS(127, JdkDigest::md5Absolute),
-    /** SHA-1 (FIPS 180-4). */
-    SHA1(160, JdkDigest.SHA_1::of),
-    /** SHA-256 (FIPS 180-4). */
-    SHA256(256, JdkDigest.SHA_256::of);
+public final class HashFunction {
 
-    private interface Numeric {
+    /** XXH3, 64 bits, seed 0 (Yann Collet, xxHash 0.8): the hash of native placements. */
+    public static final HashFunction XXH3_64 = ofNumber("xxh3_64", 64, Hash4j::xxh3);
+
+    /** XXH64, seed 0: the hash of Envoy. */
+    public static final HashFunction XXH64 = ofNumber("xxh64", 64, Hash4j::xxh64);
+
+    /** XXH32, seed 0. */
+    public static final HashFunction XXH32 = ofNumber("xxh32", 32, Hash4j::xxh32);
+
+    /** MurmurHash3 x86, 32 bits, seed 0. */
+    public static final HashFunction MURMUR3_32 = ofNumber("murmur3_32", 32, Hash4j::murmur3x32);
+
+    /** MurmurHash3 x64, 128 bits, seed 0; its digest is h1 then h2, each little-endian, as the reference writes it. */
+    public static final HashFunction MURMUR3_128 = ofDigest("murmur3_128", 128, Hash4j::murmur3x128);
+
+    /** CRC-16/XMODEM (polynomial 0x1021, from 0, not reflected), as Redis Cluster uses it. */
+    public static final HashFunction CRC16 = ofNumber("crc16", 16, Crc::crc16);
+
+    /** CRC-32 as in zlib (ISO 3309). */
+    public static final HashFunction CRC32 = ofNumber("crc32", 32, Crc::crc32);
+
+    /** FNV-1, 32 bits, over unsigned bytes. */
+    public static final HashFunction FNV1_32 = ofNumber("fnv1_32", 32, Fnv::fnv1x32);
+
+    /** FNV-1a, 32 bits, over unsigned bytes. */
+    public static final HashFunction FNV1A_32 = ofNumber("fnv1a_32", 32, Fnv::fnv1ax32);
+
+    /** FNV-1, 64 bits, over unsigned bytes. */
+    public static final HashFunction FNV1_64 = ofNumber("fnv1_64", 64, Fnv::fnv1x64);
+
+    /** FNV-1a, 64 bits, over unsigned bytes. */
+    public static final HashFunction FNV1A_64 = ofNumber("fnv1a_64", 64, Fnv::fnv1ax64);
+
+    /** MD5 (RFC 1321). */
+    public static final HashFunction MD5 = ofDigest("md5", 128, JdkDigest.MD5::of);
+
+    /** SHA-1 (FIPS 180-4). */
+    public static final HashFunction SHA1 = ofDigest("sha1", 160, JdkDigest.SHA_1::of);
+
+    /** SHA-256 (FIPS 180-4). */
+    public static final HashFunction SHA256 = ofDigest("sha256", 256, JdkDigest.SHA_256::of);
+
+    /** The code of a function that gives an integer. It must be safe for any thread. */
+    public interface Numeric {
+        /** The hash of a range of bytes. Bits above the length of the digest are ignored. */
         long of(byte[] bytes, int offset, int length);
     }
 
-    private interface Digest {
+    /** The code of a function that gives a row of bytes. It must be safe for any thread. */
+    public interface Digest {
+        /** The digest of a range of bytes, in a new array. */
         byte[] of(byte[] bytes, int offset, int length);
     }
 
+    private final String name;
     private final int bits;
     private final @Nullable Numeric numeric;
-    private final Digest digest;
+    private final @Nullable Digest digest;
 
-    /** A function whose result, as wide as its digest, has a sign or not. */
-    HashFunction(int bits, Numeric numeric) {
+    private HashFunction(String name, int bits, @Nullable Numeric numeric, @Nullable Digest digest) {
+        this.name = name;
         this.bits = bits;
         this.numeric = numeric;
-        this.digest = this::bigEndian;
+        this.digest = digest;
     }
 
-    HashFunction(int bits, Digest digest) {
-        this.bits = bits;
-        this.numeric = null;
-        this.digest = digest;
+    /** A function that gives an integer of 1 to 64 bits. Fingerprints hold the name, so it must be unique. */
+    public static HashFunction ofNumber(String name, int bits, Numeric code) {
+        return new HashFunction(name, bits, code, null);
+    }
+
+    /** A function that gives more than 64 bits. Fingerprints hold the name, so it must be unique. */
+    public static HashFunction ofDigest(String name, int bits, Digest code) {
+        return new HashFunction(name, bits, null, code);
+    }
+
+    /** The constants of this class. */
+    public static List<HashFunction> standard() {
+        return List.of(XXH3_64, XXH64, XXH32, MURMUR3_32, MURMUR3_128, CRC16, CRC32, FNV1_32, FNV1A_32, FNV1_64, FNV1A_64, MD5, SHA1, SHA256);
     }
 
     /** The length of a digest, in bytes. */
@@ -207,7 +128,7 @@ public enum HashFunction {
 
     /** The digest of a range of bytes, {@link #digestBytes()} long. O(length). */
     public byte[] digest(byte[] bytes, int offset, int length) {
-        return digest.of(bytes, offset, length);
+        return digest == null ? bigEndian(bytes, offset, length) : digest.of(bytes, offset, length);
     }
 
     private byte[] bigEndian(byte[] bytes, int offset, int length) {
@@ -220,24 +141,9 @@ public enum HashFunction {
         return row;
     }
 
-    /**
-     * The function of a name as documents spell it, such as {@code xxh3_64} or {@code md5}.
-     *
-     * @throws IllegalArgumentException if there is none; the message lists the names
-     */
-    public static HashFunction parse(String name) {
-        for (HashFunction function : values()) {
-            if (function.toString().equals(name)) {
-                return function;
-            }
-        }
-        String known = Arrays.stream(values()).map(HashFunction::toString).collect(Collectors.joining(", "));
-        throw new IllegalArgumentException("hash must be one of " + known + " (was \"" + name + "\")");
-    }
-
     /** The name as documents spell it: lower case. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name;
     }
 }

@@ -85,7 +85,7 @@ class HashTagTest {
         "sha1, 340282366920938463463374607431768211455"
     })
     void aPositionIsThatOfTheHashedPart(String name, String size) {
-        PositionHash whole = PositionHash.of(HashFunction.parse(name), Space.parse(size));
+        PositionHash whole = PositionHash.of(HashFunctionTest.named(name), Space.parse(size));
         Property.check("a position is that of the hashed part: " + name + " " + size, 1_000, random -> {
             HashTag tag = TAGS.get(random.nextInt(TAGS.size()));
             byte[] key = key(random, tag);

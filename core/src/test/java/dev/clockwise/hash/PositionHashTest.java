@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Cuts of digests, taken modulo spaces of every kind, against integers of any size. */
 class PositionHashTest {
@@ -37,7 +37,7 @@ class PositionHashTest {
     };
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("dev.clockwise.hash.HashFunction#standard")
     void aPositionIsTheCutModuloTheSpace(HashFunction function) {
         Property.check("a position is the cut modulo the space: " + function, 300, random -> {
             DigestCut cut = cut(random, function, 1);
@@ -53,7 +53,7 @@ class PositionHashTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("dev.clockwise.hash.HashFunction#standard")
     void consecutiveCutsGiveSeveralPositions(HashFunction function) {
         Property.check("consecutive cuts give several positions: " + function, 200, random -> {
             int count = 1 + random.nextInt(Math.min(4, function.digestBytes()));
@@ -101,12 +101,12 @@ class PositionHashTest {
     /** A whole big-endian digest of 15 bits has 2^15 values, and its first byte 2^7. */
     @Test
     void theRangeLeavesUnusedBitsOut() {
-        assertThat(range(HashFunction.CRC15, 0, 2, Order.BIG)).isEqualTo(1 << 15);
-        assertThat(range(HashFunction.CRC15, 0, 1, Order.BIG)).isEqualTo(1 << 7);
-        assertThat(range(HashFunction.CRC15, 1, 1, Order.BIG)).isEqualTo(1 << 8);
-        assertThat(range(HashFunction.CRC15, 0, 2, Order.LITTLE)).isEqualTo(1 << 16);
-        assertThat(range(HashFunction.ELF_UTF16, 0, 4, Order.BIG)).isEqualTo(1 << 28);
-        assertThat(range(HashFunction.MD5_ABS, 0, 16, Order.BIG)).isEqualTo(BigInteger.ONE.shiftLeft(127));
+        assertThat(range(ofBits(15), 0, 2, Order.BIG)).isEqualTo(1 << 15);
+        assertThat(range(ofBits(15), 0, 1, Order.BIG)).isEqualTo(1 << 7);
+        assertThat(range(ofBits(15), 1, 1, Order.BIG)).isEqualTo(1 << 8);
+        assertThat(range(ofBits(15), 0, 2, Order.LITTLE)).isEqualTo(1 << 16);
+        assertThat(range(ofBits(28), 0, 4, Order.BIG)).isEqualTo(1 << 28);
+        assertThat(range(ofBits(127), 0, 16, Order.BIG)).isEqualTo(BigInteger.ONE.shiftLeft(127));
         assertThat(range(HashFunction.MD5, 0, 16, Order.BIG)).isEqualTo(BigInteger.ONE.shiftLeft(128));
     }
 
@@ -127,7 +127,7 @@ class PositionHashTest {
 
     /** In numeric and other functions, narrow and wide spaces, with a tag and without; labels have no prefix. */
     @ParameterizedTest
-    @EnumSource(names = {"CRC16", "XXH3_64", "MD5", "SHA1"})
+    @MethodSource("dev.clockwise.hash.HashFunction#standard")
     void aPrefixIsHashedBeforeEachKey(HashFunction function) {
         byte[] key = "xx{tag}yy".getBytes(StandardCharsets.UTF_8);
         byte[] whole = "ns:é{tag}".getBytes(StandardCharsets.UTF_8);
@@ -181,5 +181,27 @@ class PositionHashTest {
                 .withMessage(
                         "digest cut must start at byte 0 or later and use 1 byte or more (was offset -1, bytes 4)");
         assertThatIllegalArgumentException().isThrownBy(() -> DigestCut.first(0));
+    }
+
+    private static HashFunction ofBits(int bits) {
+        return HashFunction.ofDigest("zero", bits, (bytes, offset, length) -> new byte[(bits + 7) / 8]);
+    }
+
+    @Test
+    void signedPositionsStartAtTheLeastNumber() {
+        PositionHash plain = PositionHash.of(HashFunction.CRC16, Space.bits(16));
+        PositionHash signed = plain.withSigned(true);
+        assertThat(signed.isSigned()).isTrue();
+        assertThat(signed).isNotEqualTo(plain).hasToString(plain + " signed");
+        assertThat(signed.position(new byte[0], 0, 0)).isEqualTo(Position.of(32_768));
+        assertThat(signed.position(BigInteger.valueOf(-32_768))).isEqualTo(Position.of(0));
+        assertThat(signed.number(Position.of(32_767))).isEqualTo(-1);
+        assertThat(plain.number(Position.of(32_767))).isEqualTo(32_767);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> signed.position(BigInteger.valueOf(32_768)))
+                .withMessage("a number of this hash must be from -32768 to 32767 (was 32768)");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PositionHash.of(HashFunction.CRC16, Space.modulus(100)).withSigned(true))
+                .withMessage("signed positions need a space whose size is a power of two from 2 (was 100)");
     }
 }

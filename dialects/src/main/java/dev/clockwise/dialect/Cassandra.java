@@ -3,6 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.dialect.Dialect.Proof;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
@@ -23,7 +24,7 @@ final class Cassandra {
                         Proof.RUN,
                         List.of(),
                         List.of(),
-                        values -> ring(HashFunction.MURMUR3_64_CASSANDRA, 64, true)),
+                        values -> ring(DialectHashes.MURMUR3_64_CASSANDRA, 64, true)),
                 new Dialect(
                         "cassandra-random",
                         "Apache Cassandra 4.1: RandomPartitioner, SimpleStrategy",
@@ -31,7 +32,7 @@ final class Cassandra {
                         Proof.RUN,
                         List.of(),
                         List.of(),
-                        values -> ring(HashFunction.MD5_ABS, 127, false)));
+                        values -> ring(DialectHashes.MD5_ABS, 127, false)));
     }
 
     private static PlacementRule ring(HashFunction hash, int bits, boolean signed) {

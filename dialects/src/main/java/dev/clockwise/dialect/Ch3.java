@@ -1,6 +1,6 @@
 package dev.clockwise.dialect;
 
-import dev.clockwise.hash.HashFunction;
+import dev.clockwise.dialect.hash.DialectHashes;
 import java.util.Arrays;
 
 /**
@@ -77,7 +77,7 @@ final class Ch3 {
             for (int i = 0; i < bytes.length; i++) {
                 bytes[i] = (byte) (hash >>> (Byte.SIZE * i));
             }
-            return HashFunction.MURMUR64A_SEED_F9F198EF.number(bytes, 0, bytes.length);
+            return DialectHashes.MURMUR64A_SEED_F9F198EF.number(bytes, 0, bytes.length);
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
@@ -72,7 +73,7 @@ final class Envoy {
 
     private static PlacementRule ring(Values values) {
         HashFunction points =
-                values.is("hashFunction", MURMUR) ? HashFunction.MURMUR64A_SEED_C70F6907 : HashFunction.XXH64;
+                values.is("hashFunction", MURMUR) ? DialectHashes.MURMUR64A_SEED_C70F6907 : HashFunction.XXH64;
         int most = values.number("maximumRingSize");
         if (most > MAX_RING) {
             throw new IllegalArgumentException(

@@ -1,9 +1,9 @@
 package dev.clockwise.dialect;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
-import dev.clockwise.hash.Xxh64;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.TableFill;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ record EnvoyMaglev(int size) implements TableFill {
             this.part = host.part();
             this.label = label;
             this.entry = Long.remainderUnsigned(HashFunction.XXH64.number(label, 0, label.length), size);
-            long hash = Xxh64.hash(label, 0, label.length, 1);
+            long hash = Hashing.xxh64(1).hashBytesToLong(label);
             this.step = size == 1 ? 0 : Long.remainderUnsigned(hash, size - 1) + 1;
         }
 

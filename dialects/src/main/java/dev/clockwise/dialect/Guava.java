@@ -3,6 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.Space;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Proof;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -19,7 +20,7 @@ final class Guava {
             "murmur3_128",
             PositionHash.of(HashFunction.MURMUR3_128, DigestCut.first(8).littleEndian(), Space.BITS_64),
             "farmHashFingerprint64",
-            PositionHash.of(HashFunction.FARM_FINGERPRINT64, Space.BITS_64));
+            PositionHash.of(DialectHashes.FARM_FINGERPRINT64, Space.BITS_64));
 
     private Guava() {}
 

@@ -7,6 +7,7 @@ import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
 import dev.clockwise.dialect.HaproxyPoints.HashKey;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
@@ -39,21 +40,21 @@ final class Haproxy {
     /** The hash functions without and with avalanche. */
     private static final Map<String, PositionHash> PLAIN = KeyHashes.named(
             "sdbm",
-            HashFunction.SDBM,
+            DialectHashes.SDBM,
             "djb2",
-            HashFunction.DJB2,
+            DialectHashes.DJB2,
             "wt6",
-            HashFunction.WT6,
+            DialectHashes.WT6,
             "crc32",
             HashFunction.CRC32,
             CONVERTED,
             HashFunction.XXH32);
 
     private static final Map<String, PositionHash> AVALANCHE = KeyHashes.named(
-            "sdbm", HashFunction.SDBM_AVALANCHE,
-            "djb2", HashFunction.DJB2_AVALANCHE,
-            "wt6", HashFunction.WT6_AVALANCHE,
-            "crc32", HashFunction.CRC32_AVALANCHE);
+            "sdbm", DialectHashes.SDBM_AVALANCHE,
+            "djb2", DialectHashes.DJB2_AVALANCHE,
+            "wt6", DialectHashes.WT6_AVALANCHE,
+            "crc32", DialectHashes.CRC32_AVALANCHE);
 
     private static final Attribute SERVER_ID = new Attribute(
             HaproxyIds.SERVER_ID,

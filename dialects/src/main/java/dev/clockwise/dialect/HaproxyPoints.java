@@ -3,7 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.Node;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Topology;
-import dev.clockwise.hash.HaproxyHash;
+import dev.clockwise.dialect.hash.HaproxyHash;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.PointRule;

@@ -3,7 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.Space;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
-import dev.clockwise.hash.HashFunction;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotTableRule;
 import java.util.List;
@@ -22,6 +22,6 @@ final class Hazelcast {
                 List.of(Parameter.number("partitions", "how many partitions there are", 271)),
                 List.of(),
                 values -> new SlotTableRule(PositionHash.of(
-                        HashFunction.MURMUR3_31_LENGTH_PREFIX, Space.modulus(values.number("partitions"))))));
+                        DialectHashes.MURMUR3_31_LENGTH_PREFIX, Space.modulus(values.number("partitions"))))));
     }
 }

@@ -6,7 +6,7 @@ import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
-import dev.clockwise.hash.HashFunction;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
@@ -19,7 +19,7 @@ final class Jedis {
 
     private static final int POINTS = 160;
 
-    private static final PositionHash MURMUR = PositionHash.of(HashFunction.MURMUR64A_SEED_1234ABCD, Space.bits(64))
+    private static final PositionHash MURMUR = PositionHash.of(DialectHashes.MURMUR64A_SEED_1234ABCD, Space.bits(64))
             .withSigned(true);
 
     private static final HashTag KEY_TAG = new HashTag('{', '}', HashTag.Empty.REACHES_ON);

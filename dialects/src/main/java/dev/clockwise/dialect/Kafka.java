@@ -3,7 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.Space;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Proof;
-import dev.clockwise.hash.HashFunction;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.TableRule;
 import java.util.List;
@@ -22,7 +22,7 @@ final class Kafka {
                 List.of(),
                 List.of(Attribute.number("the number of the partition")),
                 values -> new TableRule(
-                        PositionHash.of(HashFunction.MURMUR2_31_SEED_9747B28C, Space.bits(31)),
+                        PositionHash.of(DialectHashes.MURMUR2_31_SEED_9747B28C, Space.bits(31)),
                         new ListFill(ListFill.Order.LISTED, ListFill.Repeats.ONCE))));
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.dialect;
 
 import dev.clockwise.Space;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -16,61 +17,61 @@ final class KeyHashes {
             PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32));
 
     /** Bits 16 to 30 of CRC-32. */
-    static final PositionHash CRC15 = PositionHash.of(HashFunction.CRC15, Space.bits(15));
+    static final PositionHash CRC15 = PositionHash.of(DialectHashes.CRC15, Space.bits(15));
 
     /** Those of libhashkit, which libmemcached and PHP use; the first is their default. */
     static final Map<String, PositionHash> LIBHASHKIT = named(
-            "default", HashFunction.ONE_AT_A_TIME,
+            "default", DialectHashes.ONE_AT_A_TIME,
             "md5", HashFunction.MD5,
-            "crc", HashFunction.CRC15,
-            "fnv1_64", HashFunction.FNV1_64_LOW32_SIGNED,
-            "fnv1a_64", HashFunction.FNV1A_64_LOW32_SIGNED,
-            "fnv1_32", HashFunction.FNV1_32_SIGNED,
-            "fnv1a_32", HashFunction.FNV1A_32_SIGNED,
-            "jenkins", HashFunction.LOOKUP3_SEED_13,
-            "murmur", HashFunction.MURMUR2_32_LENGTH_SEED,
-            "murmur3", HashFunction.MURMUR3_32_LENGTH_SEED);
+            "crc", DialectHashes.CRC15,
+            "fnv1_64", DialectHashes.FNV1_64_LOW32_SIGNED,
+            "fnv1a_64", DialectHashes.FNV1A_64_LOW32_SIGNED,
+            "fnv1_32", DialectHashes.FNV1_32_SIGNED,
+            "fnv1a_32", DialectHashes.FNV1A_32_SIGNED,
+            "jenkins", DialectHashes.LOOKUP3_SEED_13,
+            "murmur", DialectHashes.MURMUR2_32_LENGTH_SEED,
+            "murmur3", DialectHashes.MURMUR3_32_LENGTH_SEED);
 
     /** Those of twemproxy; the first is its default. */
     static final Map<String, PositionHash> TWEMPROXY = named(
-            "fnv1a_64", HashFunction.FNV1A_64_LOW32_SIGNED,
-            "one_at_a_time", HashFunction.ONE_AT_A_TIME,
+            "fnv1a_64", DialectHashes.FNV1A_64_LOW32_SIGNED,
+            "one_at_a_time", DialectHashes.ONE_AT_A_TIME,
             "md5", HashFunction.MD5,
-            "crc16", HashFunction.CRC16_UNMASKED,
-            "crc32", HashFunction.CRC15,
+            "crc16", DialectHashes.CRC16_UNMASKED,
+            "crc32", DialectHashes.CRC15,
             "crc32a", HashFunction.CRC32,
-            "fnv1_64", HashFunction.FNV1_64_LOW32_SIGNED,
-            "fnv1_32", HashFunction.FNV1_32_SIGNED,
-            "fnv1a_32", HashFunction.FNV1A_32_SIGNED,
-            "hsieh", HashFunction.HSIEH,
-            "murmur", HashFunction.MURMUR2_32_LENGTH_SEED,
-            "jenkins", HashFunction.LOOKUP3_SEED_13);
+            "fnv1_64", DialectHashes.FNV1_64_LOW32_SIGNED,
+            "fnv1_32", DialectHashes.FNV1_32_SIGNED,
+            "fnv1a_32", DialectHashes.FNV1A_32_SIGNED,
+            "hsieh", DialectHashes.HSIEH,
+            "murmur", DialectHashes.MURMUR2_32_LENGTH_SEED,
+            "jenkins", DialectHashes.LOOKUP3_SEED_13);
 
     /** Those of spymemcached. */
     static final Map<String, PositionHash> SPYMEMCACHED = named(
-            "NATIVE_HASH", HashFunction.JAVA_HASH_CODE,
-            "CRC_HASH", HashFunction.CRC15,
-            "FNV1_64_HASH", HashFunction.FNV1_64_LOW32_UTF16,
-            "FNV1A_64_HASH", HashFunction.FNV1A_64_LOW32_UTF16,
-            "FNV1_32_HASH", HashFunction.FNV1_32_UTF16,
-            "FNV1A_32_HASH", HashFunction.FNV1A_32_UTF16,
+            "NATIVE_HASH", DialectHashes.JAVA_HASH_CODE,
+            "CRC_HASH", DialectHashes.CRC15,
+            "FNV1_64_HASH", DialectHashes.FNV1_64_LOW32_UTF16,
+            "FNV1A_64_HASH", DialectHashes.FNV1A_64_LOW32_UTF16,
+            "FNV1_32_HASH", DialectHashes.FNV1_32_UTF16,
+            "FNV1A_32_HASH", DialectHashes.FNV1A_32_UTF16,
             "KETAMA_HASH", HashFunction.MD5);
 
     /** Those of xmemcached. */
     static final Map<String, PositionHash> XMEMCACHED = named(
-            "NATIVE_HASH", HashFunction.JAVA_HASH_CODE,
-            "CRC32_HASH", HashFunction.CRC15,
-            "FNV1_64_HASH", HashFunction.FNV1_64_LOW32_UTF16,
-            "FNV1A_64_HASH", HashFunction.FNV1A_64_LOW32_UTF16,
-            "FNV1_32_HASH", HashFunction.FNV1_32_UTF16,
-            "FNV1A_32_HASH", HashFunction.FNV1A_32_UTF16,
+            "NATIVE_HASH", DialectHashes.JAVA_HASH_CODE,
+            "CRC32_HASH", DialectHashes.CRC15,
+            "FNV1_64_HASH", DialectHashes.FNV1_64_LOW32_UTF16,
+            "FNV1A_64_HASH", DialectHashes.FNV1A_64_LOW32_UTF16,
+            "FNV1_32_HASH", DialectHashes.FNV1_32_UTF16,
+            "FNV1A_32_HASH", DialectHashes.FNV1A_32_UTF16,
             "KETAMA_HASH", HashFunction.MD5,
-            "MYSQL_HASH", HashFunction.MYSQL_UTF16,
-            "ELF_HASH", HashFunction.ELF_UTF16,
-            "RS_HASH", HashFunction.RS_UTF16,
-            "LUA_HASH", HashFunction.LUA_UTF16,
+            "MYSQL_HASH", DialectHashes.MYSQL_UTF16,
+            "ELF_HASH", DialectHashes.ELF_UTF16,
+            "RS_HASH", DialectHashes.RS_UTF16,
+            "LUA_HASH", DialectHashes.LUA_UTF16,
             "ELECTION_HASH", HashFunction.MD5,
-            "ONE_AT_A_TIME", HashFunction.ONE_AT_A_TIME_UNSIGNED);
+            "ONE_AT_A_TIME", DialectHashes.ONE_AT_A_TIME_UNSIGNED);
 
     private KeyHashes() {}
 

@@ -4,6 +4,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Proof;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.KeyedRule;
@@ -17,7 +18,7 @@ import java.util.List;
  */
 final class Mcrouter {
 
-    private static final PositionHash KEYS = PositionHash.of(HashFunction.MURMUR64A_SEED_F9F198EF, Space.BITS_64);
+    private static final PositionHash KEYS = PositionHash.of(DialectHashes.MURMUR64A_SEED_F9F198EF, Space.BITS_64);
 
     private Mcrouter() {}
 
@@ -70,7 +71,7 @@ final class Mcrouter {
 
     private static PlacementRule rendezvous(boolean weighted) {
         return new RankedRule(
-                PositionHash.of(HashFunction.MURMUR64A_SEED_A205B064, Space.BITS_64), new McrouterDraws(weighted));
+                PositionHash.of(DialectHashes.MURMUR64A_SEED_A205B064, Space.BITS_64), new McrouterDraws(weighted));
     }
 
     /** What is not offered. */

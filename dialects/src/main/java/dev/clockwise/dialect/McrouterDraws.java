@@ -1,7 +1,7 @@
 package dev.clockwise.dialect;
 
 import dev.clockwise.Node;
-import dev.clockwise.hash.HashFunction;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.placement.Ranking;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +74,7 @@ record McrouterDraws(boolean weighted) implements Ranking {
     private static long hash(Node node) {
         String server = node.attribute("server");
         byte[] text = (server == null ? node.id() : server).getBytes(StandardCharsets.UTF_8);
-        return HashFunction.MURMUR64A_SEED_F9F198EF.number(text, 0, text.length);
+        return DialectHashes.MURMUR64A_SEED_F9F198EF.number(text, 0, text.length);
     }
 
     /** The combination of two numbers that CityHash makes a hash of 128 bits shorter by. */

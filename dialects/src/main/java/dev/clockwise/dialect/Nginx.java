@@ -6,6 +6,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Proof;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.KeyedRule;
@@ -65,11 +66,11 @@ final class Nginx {
     private static PlacementRule hash(Topology topology) {
         for (Node node : topology.nodes()) {
             if (node.attribute(Rehash.DOWN) != null) {
-                return new KeyedRule(KeyHashes.of(HashFunction.CRC15), Rehash.of(topology));
+                return new KeyedRule(KeyHashes.of(DialectHashes.CRC15), Rehash.of(topology));
             }
         }
         return new TableRule(
-                KeyHashes.of(HashFunction.CRC15), new ListFill(ListFill.Order.LISTED, ListFill.Repeats.BY_WEIGHT));
+                KeyHashes.of(DialectHashes.CRC15), new ListFill(ListFill.Order.LISTED, ListFill.Repeats.BY_WEIGHT));
     }
 
     /** What is not offered. */

@@ -6,6 +6,7 @@ import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.HashTag;
@@ -28,7 +29,7 @@ final class Npm {
             PositionHash.of(HashFunction.SHA1, DigestCut.first(4).littleEndian(), WORD);
 
     private static final PositionHash NODE_HASHRING =
-            PositionHash.of(HashFunction.MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF, WORD);
+            PositionHash.of(DialectHashes.MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF, WORD);
 
     private static final PositionHash MD5_WHOLE = PositionHash.of(HashFunction.MD5, Space.bits(128));
 
@@ -107,7 +108,7 @@ final class Npm {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.ORDER),
-                        values -> new TableRule(KeyHashes.of(HashFunction.JAVA_HASH_CODE_ABS), ListFill.SERVERS)),
+                        values -> new TableRule(KeyHashes.of(DialectHashes.JAVA_HASH_CODE_ABS), ListFill.SERVERS)),
                 new Dialect(
                         "npm-cluster-key-slot",
                         "cluster-key-slot 1.1 of npm, which ioredis uses",

@@ -6,6 +6,7 @@ import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -20,7 +21,7 @@ import java.util.Map;
 final class Php {
 
     private static final Map<String, PositionHash> MEMCACHE =
-            KeyHashes.named("crc32", HashFunction.CRC32, "fnv", HashFunction.FNV1A_32_SIGNED);
+            KeyHashes.named("crc32", HashFunction.CRC32, "fnv", DialectHashes.FNV1A_32_SIGNED);
 
     private static final int BUCKETS = 1024;
 

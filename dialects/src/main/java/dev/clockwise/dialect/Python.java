@@ -6,6 +6,7 @@ import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
@@ -20,7 +21,7 @@ import java.util.List;
 /** The rules of packages for Python: pymemcache, python-memcached and uhashring. */
 final class Python {
 
-    private static final PositionHash PYMEMCACHE = KeyHashes.of(HashFunction.MURMUR3_32_CODE_POINT_LOW_BYTES);
+    private static final PositionHash PYMEMCACHE = KeyHashes.of(DialectHashes.MURMUR3_32_CODE_POINT_LOW_BYTES);
 
     private static final LabelTemplate CLIENT = LabelTemplate.firstOf("{unix}-", "{server:long}-");
 

@@ -3,7 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.Node;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Topology;
-import dev.clockwise.hash.HashFunction;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.Ranking;
 import java.nio.charset.StandardCharsets;
@@ -124,12 +124,12 @@ record Rehash(List<Server> servers) implements Ranking {
 
         private static int hash(int round, byte[] key, int offset, int length) {
             if (round == 0) {
-                return (int) HashFunction.CRC15.number(key, offset, length);
+                return (int) DialectHashes.CRC15.number(key, offset, length);
             }
             byte[] number = Integer.toString(round).getBytes(StandardCharsets.US_ASCII);
             byte[] text = Arrays.copyOf(number, number.length + length);
             System.arraycopy(key, offset, text, number.length, length);
-            return (int) HashFunction.CRC15.number(text, 0, text.length);
+            return (int) DialectHashes.CRC15.number(text, 0, text.length);
         }
     }
 }

@@ -3,8 +3,8 @@ package dev.clockwise.dialect;
 import dev.clockwise.Node;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Topology;
-import dev.clockwise.hash.HashFunction;
-import dev.clockwise.hash.Spooky;
+import dev.clockwise.dialect.hash.DialectHashes;
+import dev.clockwise.dialect.hash.Spooky;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.Ranking;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +79,7 @@ record WeightedCh3(List<Double> weights) implements Ranking {
         byte[] salted = key;
         int server = 0;
         for (int attempt = 0; attempt < TRIES; attempt++) {
-            long hash = HashFunction.MURMUR64A_SEED_F9F198EF.number(salted, 0, salted.length);
+            long hash = DialectHashes.MURMUR64A_SEED_F9F198EF.number(salted, 0, salted.length);
             server = (int) Ch3.number(hash, bounds.length);
             if (Integer.toUnsignedLong(Spooky.hash(salted, 0, salted.length, SEED)) < bounds[server]) {
                 return server;

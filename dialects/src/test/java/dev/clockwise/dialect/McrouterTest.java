@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -109,7 +110,7 @@ class McrouterTest {
                 small
                         ? owners("mcrouter-ch3", fact)
                         : key -> Ch3.number(
-                                HashFunction.MURMUR64A_SEED_F9F198EF.number(key, 0, key.length), fact.servers);
+                                DialectHashes.MURMUR64A_SEED_F9F198EF.number(key, 0, key.length), fact.servers);
             case "Crc32" ->
                 small
                         ? owners("mcrouter-crc32", fact)

@@ -10,6 +10,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.difference.Change.Side;
 import dev.clockwise.hash.DigestCut;
@@ -203,13 +204,13 @@ class DiagnosisTest {
         RingRule unsigned = ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32, Space.bits(32)));
         assertCause(
                 unsigned,
-                ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32_SIGNED, Space.bits(32))),
+                ketama().withKeyHash(PositionHash.of(DialectHashes.FNV1A_32_SIGNED, Space.bits(32))),
                 Aspect.SIGN,
                 "keys by fnv1a_32",
                 "keys by fnv1a_32_signed");
         assertCause(
                 unsigned,
-                ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32_UTF16, Space.bits(32))),
+                ketama().withKeyHash(PositionHash.of(DialectHashes.FNV1A_32_UTF16, Space.bits(32))),
                 Aspect.KEY_ENCODING,
                 "keys by fnv1a_32",
                 "keys by fnv1a_32_utf16");

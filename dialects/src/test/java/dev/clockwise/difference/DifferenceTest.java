@@ -10,6 +10,7 @@ import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
@@ -165,7 +166,7 @@ class DifferenceTest {
         Stream.of(40, 100, 1024).forEach(each -> rules.add(ketama().withPoints(each)));
         Stream.of("{socket}-{i}", "{host:short}-{i}", "{id}{i}", "{id}#{i}")
                 .forEach(each -> rules.add(ketama().withLabel(each)));
-        for (HashFunction function : HashFunction.values()) {
+        for (HashFunction function : DialectHashes.all()) {
             rules.add(ketama().withKeyHash(PositionHash.of(function, Space.bits(32))));
         }
         return rules;

@@ -18,6 +18,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise",
                         "dev.clockwise.dialect",
+                        "dev.clockwise.dialect.hash",
                         "dev.clockwise.hash",
                         "dev.clockwise.placement",
                         "java.io",

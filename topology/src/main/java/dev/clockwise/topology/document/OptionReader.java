@@ -1,6 +1,7 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.Space;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.HashTag;
@@ -83,7 +84,7 @@ final class OptionReader {
     }
 
     /** One of these constants, by its {@code toString}. */
-    <E extends Enum<E>> E choice(String name, E[] constants, E standard) {
+    <E> E choice(String name, E[] constants, E standard) {
         Value value = options.find(name);
         if (value == null) {
             return standard;
@@ -113,7 +114,9 @@ final class OptionReader {
     }
 
     HashFunction function(String name, HashFunction standard) {
-        return choice(name, HashFunction.values(), standard);
+        return options.find(name) == null
+                ? standard // without loading the hashes of other systems
+                : choice(name, DialectHashes.all().toArray(HashFunction[]::new), standard);
     }
 
     /** The cut of that name: the whole digest where it is left out, all from the offset on where its length is. */

@@ -47,8 +47,8 @@ final class OptionWriter {
     }
 
     /** Left out where it is the standard. */
-    <E extends Enum<E>> void choice(String name, E value, E standard) {
-        if (value != standard) {
+    <E> void choice(String name, E value, E standard) {
+        if (!value.equals(standard)) {
             options.text(name, value.toString());
         }
     }

@@ -6,6 +6,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.HashTag;
@@ -320,7 +321,7 @@ final class RandomTopology {
     }
 
     private PositionHash positionHash(Space space) {
-        HashFunction function = pick(List.of(HashFunction.values()));
+        HashFunction function = pick(DialectHashes.all());
         DigestCut cut = random.nextBoolean() ? DigestCut.whole(function) : cut(function);
         return PositionHash.of(function, cut, space);
     }

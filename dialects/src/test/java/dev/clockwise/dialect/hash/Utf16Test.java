@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,9 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 /** Little-endian integers in byte arrays. Stateless. */
-final class Words {
+final class LittleEndian {
 
-    private Words() {}
+    private LittleEndian() {}
 
     /** The 4 bytes from {@code at} on. */
     static int intAt(byte[] bytes, int at) {

@@ -1,15 +1,18 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Space;
+import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.hash.PositionHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +31,7 @@ class OtherProgramsDigestsTest {
 
         private static Row of(String line) {
             String[] fields = line.split("\t", -1);
-            return new Row(HashFunction.parse(fields[0]), fields[1], fields[2], fields[3]);
+            return new Row(DialectHashesTest.named(fields[0]), fields[1], fields[2], fields[3]);
         }
 
         /** The number of 2 bytes for a key in this row's form. */
@@ -95,18 +98,15 @@ class OtherProgramsDigestsTest {
         assertThat(rows).hasSize(120).allSatisfy(row -> {
             String[] fields = row.split("\t", -1);
             byte[] key = HexFormat.of().parseHex(fields[0]);
-            assertThat(HashFunction.MURMUR3_64_CASSANDRA.number(key, 0, key.length))
+            assertThat(DialectHashes.MURMUR3_64_CASSANDRA.number(key, 0, key.length))
                     .isEqualTo(Long.parseLong(fields[1]));
         });
     }
 
-    /**
-     * The others are held by the vectors and libraries of {@link HashFunctionTest}, the drafts by recorded owners of
-     * dialects.
-     */
+    /** Published vectors and other libraries hold these. */
     @Test
     void whichFunctionsHaveNoRow() {
-        Set<HashFunction> without = EnumSet.allOf(HashFunction.class);
+        Set<HashFunction> without = new HashSet<>(DialectHashes.all());
         rows().forEach(row -> without.remove(row.function()));
         Set<String> names = new TreeSet<>();
         without.forEach(function -> names.add(function.toString()));

@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 /**
  * The UTF-16 units of a text in UTF-8, in a buffer of the calling thread, so that hashing them allocates nothing once

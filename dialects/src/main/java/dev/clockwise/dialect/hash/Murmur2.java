@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 /** MurmurHash2 (Austin Appleby, 2008) of 32 bits, and its MurmurHash64A. Stateless; allocates nothing. */
 public final class Murmur2 {
@@ -14,10 +14,10 @@ public final class Murmur2 {
         int end = offset + length;
         int at = offset;
         for (; end - at >= 8; at += 8) {
-            hash = add(hash, Words.longAt(bytes, at));
+            hash = add(hash, LittleEndian.longAt(bytes, at));
         }
         if (at < end) {
-            hash = (hash ^ Words.longUpTo(bytes, at, end)) * FACTOR_64;
+            hash = (hash ^ LittleEndian.longUpTo(bytes, at, end)) * FACTOR_64;
         }
         return finish(hash);
     }
@@ -47,11 +47,11 @@ public final class Murmur2 {
         int end = offset + length;
         int at = offset;
         for (; end - at >= 4; at += 4) {
-            int product = Words.intAt(bytes, at) * FACTOR_32;
+            int product = LittleEndian.intAt(bytes, at) * FACTOR_32;
             hash = (hash * FACTOR_32) ^ ((product ^ (product >>> 24)) * FACTOR_32);
         }
         if (at < end) {
-            hash = (hash ^ Words.intUpTo(bytes, at, end)) * FACTOR_32;
+            hash = (hash ^ LittleEndian.intUpTo(bytes, at, end)) * FACTOR_32;
         }
         hash = (hash ^ (hash >>> 13)) * FACTOR_32;
         return hash ^ (hash >>> 15);

@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 /** SuperFastHash (Paul Hsieh, 2004), from 0 rather than from the length. Stateless. */
 final class Hsieh {
@@ -52,6 +52,6 @@ final class Hsieh {
     }
 
     private static int pair(byte[] bytes, int at) {
-        return Words.intUpTo(bytes, at, at + 2);
+        return LittleEndian.intUpTo(bytes, at, at + 2);
     }
 }

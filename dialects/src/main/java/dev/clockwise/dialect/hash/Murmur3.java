@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 /** Variants of MurmurHash3 (Austin Appleby, 2011): seeds, texts and Cassandra's reading of last bytes. Stateless. */
 final class Murmur3 {
@@ -48,9 +48,9 @@ final class Murmur3 {
         int hash = before;
         int at = offset;
         for (; end - at >= 4; at += 4) {
-            hash = add(hash, Words.intAt(bytes, at));
+            hash = add(hash, LittleEndian.intAt(bytes, at));
         }
-        return hash ^ scramble(Words.intUpTo(bytes, at, end));
+        return hash ^ scramble(LittleEndian.intUpTo(bytes, at, end));
     }
 
     private static int add(int hash, int word) {
@@ -85,13 +85,13 @@ final class Murmur3 {
         int end = offset + length;
         int at = offset;
         for (; end - at >= 16; at += 16) {
-            first ^= scrambleFirst(Words.longAt(bytes, at));
+            first ^= scrambleFirst(LittleEndian.longAt(bytes, at));
             first = (Long.rotateLeft(first, 27) + second) * 5 + 0x52dce729;
-            second ^= scrambleSecond(Words.longAt(bytes, at + 8));
+            second ^= scrambleSecond(LittleEndian.longAt(bytes, at + 8));
             second = (Long.rotateLeft(second, 31) + first) * 5 + 0x38495ab5;
         }
-        first ^= scrambleFirst(Words.signedUpTo(bytes, at, end)) ^ length;
-        second ^= scrambleSecond(Words.signedUpTo(bytes, at + 8, end)) ^ length;
+        first ^= scrambleFirst(LittleEndian.signedUpTo(bytes, at, end)) ^ length;
+        second ^= scrambleSecond(LittleEndian.signedUpTo(bytes, at + 8, end)) ^ length;
         first += second;
         second += first;
         long token = finish(first) + finish(second);

@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 /**
  * Hash functions over the UTF-16 units of a text, as programs in Java and JavaScript compute them. Stateless.
@@ -8,30 +8,22 @@ package dev.clockwise.hash;
  */
 final class Utf16Hash {
 
-    private static final int FNV_BASIS_32 = 0x811c9dc5;
-    private static final int FNV_PRIME_32 = 0x01000193;
-
-    /** The lower 32 bits of the constants of FNV of 64 bits; a product's lower half depends on lower halves alone. */
-    private static final int FNV_BASIS_LOW32 = 0x84222325;
-
-    private static final int FNV_PRIME_LOW32 = 0x000001b3;
-
     private Utf16Hash() {}
 
     static int fnv1x32(byte[] bytes, int offset, int length) {
-        return fnv1(Utf16.of(bytes, offset, length), FNV_BASIS_32, FNV_PRIME_32);
+        return fnv1(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_32, Variants.FNV_PRIME_32);
     }
 
     static int fnv1ax32(byte[] bytes, int offset, int length) {
-        return fnv1a(Utf16.of(bytes, offset, length), FNV_BASIS_32, FNV_PRIME_32);
+        return fnv1a(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_32, Variants.FNV_PRIME_32);
     }
 
     static int fnv1x64Low32(byte[] bytes, int offset, int length) {
-        return fnv1(Utf16.of(bytes, offset, length), FNV_BASIS_LOW32, FNV_PRIME_LOW32);
+        return fnv1(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_LOW32, Variants.FNV_PRIME_LOW32);
     }
 
     static int fnv1ax64Low32(byte[] bytes, int offset, int length) {
-        return fnv1a(Utf16.of(bytes, offset, length), FNV_BASIS_LOW32, FNV_PRIME_LOW32);
+        return fnv1a(Utf16.of(bytes, offset, length), Variants.FNV_BASIS_LOW32, Variants.FNV_PRIME_LOW32);
     }
 
     private static int fnv1(Utf16 text, int basis, int prime) {

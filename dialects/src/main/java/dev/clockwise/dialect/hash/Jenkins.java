@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 /** The hash functions of Bob Jenkins: one-at-a-time (Dr. Dobb's Journal, 1997) and lookup3 (2006). Stateless. */
 final class Jenkins {
@@ -50,9 +50,9 @@ final class Jenkins {
         int end = offset + length;
         int at = offset;
         for (; end - at > 12; at += 12) {
-            a += Words.intAt(bytes, at);
-            b += Words.intAt(bytes, at + 4);
-            c += Words.intAt(bytes, at + 8);
+            a += LittleEndian.intAt(bytes, at);
+            b += LittleEndian.intAt(bytes, at + 4);
+            c += LittleEndian.intAt(bytes, at + 8);
             for (int turn : BLOCK_TURNS) {
                 int mixed = (a - c) ^ Integer.rotateLeft(c, turn);
                 int sum = c + b;
@@ -61,9 +61,9 @@ final class Jenkins {
                 c = mixed;
             }
         }
-        a += Words.intUpTo(bytes, at, end);
-        b += Words.intUpTo(bytes, at + 4, end);
-        c += Words.intUpTo(bytes, at + 8, end);
+        a += LittleEndian.intUpTo(bytes, at, end);
+        b += LittleEndian.intUpTo(bytes, at + 4, end);
+        c += LittleEndian.intUpTo(bytes, at + 8, end);
         for (int turn : LAST_TURNS) {
             int mixed = (c ^ b) - Integer.rotateLeft(b, turn);
             c = a;

@@ -1,4 +1,4 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
 
 import java.util.Arrays;
 
@@ -34,11 +34,11 @@ public final class Spooky {
             boolean second = ((at - offset) & (2 * Long.BYTES)) != 0;
             if (second) {
                 // Of 32 bytes the upper half follows the mixing; a half that is alone is a lower one.
-                state[0] += Words.longAt(bytes, at);
-                state[1] += Words.longAt(bytes, at + Long.BYTES);
+                state[0] += LittleEndian.longAt(bytes, at);
+                state[1] += LittleEndian.longAt(bytes, at + Long.BYTES);
             } else {
-                state[2] += Words.longAt(bytes, at);
-                state[3] += Words.longAt(bytes, at + Long.BYTES);
+                state[2] += LittleEndian.longAt(bytes, at);
+                state[3] += LittleEndian.longAt(bytes, at + Long.BYTES);
                 shortMix(state);
             }
         }
@@ -47,8 +47,8 @@ public final class Spooky {
             state[2] += CONSTANT;
             state[3] += CONSTANT;
         } else {
-            state[2] += Words.longUpTo(bytes, at, offset + length);
-            state[3] += Words.longUpTo(bytes, at + Long.BYTES, offset + length);
+            state[2] += LittleEndian.longUpTo(bytes, at, offset + length);
+            state[3] += LittleEndian.longUpTo(bytes, at + Long.BYTES, offset + length);
         }
         return shortEnd(state);
     }
@@ -85,7 +85,7 @@ public final class Spooky {
         byte[] last = Arrays.copyOf(Arrays.copyOfRange(bytes, at, end), BLOCK);
         last[BLOCK - 1] = (byte) (end - at);
         for (int i = 0; i < WORDS; i++) {
-            state[i] += Words.longAt(last, i * Long.BYTES);
+            state[i] += LittleEndian.longAt(last, i * Long.BYTES);
         }
         for (int round = 0; round < 3; round++) {
             end(state);
@@ -96,7 +96,7 @@ public final class Spooky {
     private static void mix(long[] state, byte[] bytes, int at) {
         for (int i = 0; i < WORDS; i++) {
             int before = (i + 11) % WORDS;
-            state[i] += Words.longAt(bytes, at + i * Long.BYTES);
+            state[i] += LittleEndian.longAt(bytes, at + i * Long.BYTES);
             state[(i + 2) % WORDS] ^= state[(i + 10) % WORDS];
             state[before] ^= state[i];
             state[i] = Long.rotateLeft(state[i], MIX[i]);

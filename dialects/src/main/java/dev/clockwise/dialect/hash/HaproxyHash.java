@@ -1,4 +1,6 @@
-package dev.clockwise.hash;
+package dev.clockwise.dialect.hash;
+
+import dev.clockwise.hash.HashFunction;
 
 /**
  * The hash functions of HAProxy ({@code hash-type}), and the mixing that it calls avalanche. Stateless.
@@ -70,6 +72,6 @@ public final class HaproxyHash {
     }
 
     static int crc32Avalanche(byte[] bytes, int offset, int length) {
-        return fullHash(Crc.crc32(bytes, offset, length));
+        return fullHash((int) HashFunction.CRC32.number(bytes, offset, length));
     }
 }
