@@ -82,8 +82,6 @@ class BadInputTest {
                     check --nodes a --balance x         | clockwise check: --balance must be a number from 1 to 1000, with at most 9 decimals (was "x"): give one such as 1.25
                     check --nodes a --utilization 0     | clockwise check: --utilization must be a number above 0 and at most 100, with at most 9 decimals (was "0"): give one such as 70
                     check --nodes a --utilization 1e999999999 | clockwise check: --utilization must be a number above 0 and at most 100, with at most 9 decimals (was "1e999999999"): give one such as 70
-                    check --nodes a --routers 0         | clockwise check: --routers must be a whole number from 1 to 2147483647 (was "0"): give one such as 3
-                    check --nodes a --routers many       | clockwise check: --routers must be a whole number from 1 to 2147483647 (was "many"): give one such as 3
                     check --nodes a,b --load a=1        | clockwise check: --load must name every active node (was without "b"): a load says nothing without the others
                     check --nodes a,b --load a=1,b=0    | clockwise check: --load of node "b" must be a number above 0, of at most 30 digits (was 0)
                     check --nodes a,b --load a=1,b=-2   | clockwise check: --load of node "b" must be a number above 0, of at most 30 digits (was -2)

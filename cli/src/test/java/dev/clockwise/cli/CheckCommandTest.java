@@ -131,8 +131,6 @@ class CheckCommandTest {
                         "a=2",
                         "--load",
                         "a=1,b=1,c=1,d=5",
-                        "--routers",
-                        "2",
                         "--json")
                 .json();
         assertThat(names(json))
@@ -143,9 +141,6 @@ class CheckCommandTest {
                         "no-headroom",
                         "no-hot-key-strategy",
                         "uneven-load");
-        JsonNode file = CommandRun.of("check", "-t", ExampleFiles.path("four-caches.yaml"), "--routers", "2", "--json")
-                .json();
-        assertThat(names(file)).contains("many-routers-on-a-file");
     }
 
     /** The command that is proposed runs, and moves what was said. */
@@ -215,8 +210,7 @@ class CheckCommandTest {
         assertThat(run.lines())
                 .endsWith(
                         "Load: max/mean 1.500 (measured)",
-                        "No other weights are proposed: in a placement of type custom-ring weights move nothing, for"
-                                + " the document says who owns what.");
+                        "No other weights are proposed: the document gives the points, so weights move nothing.");
         assertThat(run.text()).doesNotContain("clockwise plan");
     }
 

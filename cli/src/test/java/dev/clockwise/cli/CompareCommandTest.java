@@ -161,18 +161,6 @@ class CompareCommandTest {
         assertThat(join.get("needless").get("share").asDouble()).isZero();
     }
 
-    @Test
-    void aRangeIsSlicedByWeightAndAJoinerHalvesTheLargestSlice() {
-        JsonNode range = placement(json("--nodes", "a=2,b=1,c=1", "--add", "d"), "range");
-        assertThat(range.get("balance").get("maxOverMean").asDouble()).isEqualTo(1);
-        assertThat(range.get("join").get("share").asDouble()).isEqualTo(0.25);
-        assertThat(range.get("join").get("donors").asInt()).isEqualTo(1);
-        assertThat(range.get("join").get("needless").get("share").asDouble()).isZero();
-        assertThat(range.get("leave").get("largest").get("id").asString()).isEqualTo("a");
-        assertThat(range.get("leave").get("largest").get("heirs").asInt()).isEqualTo(1);
-        assertThat(range.get("loss").get("maxOverMean").asDouble()).isEqualTo(1.5);
-    }
-
     private static String firstActive(Topology topology) {
         return topology.nodes().stream()
                 .filter(Node::isActive)

@@ -5,15 +5,14 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.Odds;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Nodes of another system's rule whose ids are hashed because they name no server, although their addresses are spelled
- * as that system's servers are: it would hash these, and give most keys to other nodes.
- */
+/** Does a dialect hash the ids, while the real clients hash the addresses? Then most keys have another owner. */
 final class AddressCheck implements Check {
 
     /** The attribute that holds the server as another system spells it. */
@@ -23,13 +22,8 @@ final class AddressCheck implements Check {
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^\\s/@]+:\\d{1,5}");
 
     @Override
-    public String doing() {
-        return "comparing addresses with what is hashed";
-    }
-
-    @Override
-    public List<Finding> findings(Subject subject) {
-        Topology topology = subject.topology();
+    public List<Finding> findings(CheckInput input) {
+        Topology topology = input.topology();
         PlacementRule rule = topology.rule();
         boolean asks = rule.attributes().contains(SERVER);
         List<Node> spelled = topology.nodes().stream()
@@ -38,7 +32,10 @@ final class AddressCheck implements Check {
         if (spelled.isEmpty()) {
             return List.of();
         }
-        Movement movement = Trial.measured(subject.placement(), Placement.of(withServers(topology, spelled)));
+        Placement now = input.placement();
+        Placement meant = Placement.of(withServers(topology, spelled));
+        // An expected movement assumes that a node hashes alike on both sides. Here it does not, so count keys.
+        Movement movement = now.ownership() instanceof Odds ? Trial.counted(now, meant) : Trial.between(now, meant);
         if (movement.moved().isZero()) {
             return List.of();
         }
@@ -46,19 +43,16 @@ final class AddressCheck implements Check {
         String address = String.valueOf(hashedInstead(first));
         return List.of(new Finding(
                 FindingName.ADDRESSES_NOT_HASHED,
-                rule.type() + " hashes the id of " + Words.plural(spelled.size(), "node") + ", of " + first.quotedId()
-                        + " not its address \"" + address + "\": were the addresses hashed, "
-                        + Words.percent(movement.moved()) + " of keys would have another owner (" + movement.method()
-                        + ")",
+                rule.type() + " hashes the id of " + Wording.plural(spelled.size(), "node")
+                        + ": if clients hash the address, " + Wording.percent(movement.moved())
+                        + " of keys have another owner (" + movement.method() + ")",
                 movement.moved().toDouble(),
-                "0 %: what the system's clients hash is hashed here",
-                "set server: \"" + address
-                        + "\" where clients hash addresses, and so for the others; accept it where they hash the ids"));
+                "0 %: Clockwise and the clients hash the same text",
+                "set server: \"" + address + "\" on node " + first.quotedId()
+                        + ", and likewise on the others; accept it if clients hash the ids"));
     }
 
-    /**
-     * The address that the other system would hash; null where there is none, it is hashed, or something else is named.
-     */
+    /** The address that the other system would hash; null if there is no doubt about this node. */
     private static @Nullable String hashedInstead(Node node) {
         String address = node.address();
         if (address == null || node.attribute(SERVER) != null) {

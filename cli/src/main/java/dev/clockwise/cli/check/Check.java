@@ -2,12 +2,26 @@ package dev.clockwise.cli.check;
 
 import java.util.List;
 
-/** One family of checks. */
-public interface Check {
+/** One topic of the checklist. */
+interface Check {
 
-    /** What it does, for people who wait: {@code trying rings}. */
-    String doing();
+    /** What this check finds; empty if all is fine. */
+    List<Finding> findings(CheckInput input);
 
-    /** What it finds, in a fixed order. */
-    List<Finding> findings(Subject subject);
+    /** All checks, in the order of the output. */
+    static List<Check> all() {
+        return List.of(
+                new EvennessCheck(),
+                new HashCheck(),
+                new ModuloCheck(),
+                new CopiesCheck(),
+                new SizeCheck(),
+                new VanishingWeightCheck(),
+                new IdCheck(),
+                new AddressCheck(),
+                new HeadroomCheck(),
+                new PointsCheck(),
+                new KeyCheck(),
+                new LoadCheck());
+    }
 }

@@ -2,7 +2,6 @@ package dev.clockwise.cli.check;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Placement;
-import dev.clockwise.Share;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.Numbers;
@@ -11,10 +10,9 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigDecimal;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +56,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--utilization",
             paramLabel = "PERCENT",
-            description = "How much of what all nodes together can take is used now (default ${DEFAULT-VALUE}).",
+            description = "How full the nodes are now (default ${DEFAULT-VALUE}).",
             defaultValue = "70")
     private String utilization = "";
 
@@ -81,13 +79,6 @@ public final class CheckCommand implements Callable<Integer> {
     private @Nullable Path keys;
 
     @Option(
-            names = "--routers",
-            paramLabel = "N",
-            description = "On how many hosts routers read this topology (default ${DEFAULT-VALUE}).",
-            defaultValue = "1")
-    private String routers = "";
-
-    @Option(
             names = "--accept",
             paramLabel = "NAME,…",
             description = "Findings that are known and fine: shown, not counted.")
@@ -103,11 +94,8 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Set<FindingName> accept = accepted();
-        Share wanted =
-                Decimals.share(Numbers.decimal("--balance", balance, 1, Subject.MOST_WANTED.intValueExact(), "1.25"));
-        Share used = Decimals.share(Numbers.decimal("--utilization", utilization, 0, 100, "70"))
-                .over(Share.of(100, 1));
-        int hosts = Numbers.whole("--routers", routers, 1, Integer.MAX_VALUE, "3");
+        BigDecimal wanted = Numbers.decimal("--balance", balance, 1, 1000, "1.25");
+        BigDecimal used = Numbers.decimal("--utilization", utilization, 0, 100, "70");
         NamedTopology named = topology.read(terminal);
         Map<String, BigDecimal> sizeOf = NodeValues.parse("--size", sizes, named.topology());
         Map<String, BigDecimal> loadOf = NodeValues.parse("--load", load, named.topology());
@@ -116,18 +104,10 @@ public final class CheckCommand implements Callable<Integer> {
         }
         Placement placement = TopologyOptions.place(terminal, named.topology());
         Balance shares = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));
-        Subject subject = new Subject(
-                topology.words(),
-                placement,
-                shares,
-                wanted,
-                used,
-                sizeOf,
-                loadOf,
-                keys == null ? null : report(keys, placement, shares),
-                hosts,
-                topology.file() != null);
-        CheckReport report = CheckReport.of(named.name(), subject, findings(subject), accept);
+        KeyReport accesses = keys == null ? null : count(keys, placement, shares);
+        CheckInput input = new CheckInput(topology.words(), placement, shares, wanted, used, sizeOf, accesses, null);
+        CheckReport report =
+                Phase.of(terminal, "checking", () -> CheckReport.of(named.name(), input.withLoad(loadOf), accept));
         if (json) {
             CheckJson.print(report, terminal);
         } else {
@@ -141,27 +121,19 @@ public final class CheckCommand implements Callable<Integer> {
         for (String list : accepted) {
             for (String name : list.split(",", -1)) {
                 names.add(FindingName.parse(name)
-                        .orElseThrow(() -> new Fault("--accept knows no finding \"" + Text.plain(name)
+                        .orElseThrow(() -> new Fault("--accept knows no finding \"" + Wording.plain(name)
                                 + "\": name one of " + String.join(", ", FindingName.names()))));
             }
         }
         return names;
     }
 
-    private KeyReport report(Path file, Placement placement, Balance shares) {
-        KeySurvey survey = new KeySurvey(placement);
-        KeyLines.readFile(file, terminal, survey::add);
-        if (survey.accesses() == 0) {
+    private KeyReport count(Path file, Placement placement, Balance shares) {
+        KeyCounter counter = new KeyCounter(placement);
+        KeyLines.readFile(file, terminal, counter::add);
+        if (counter.accesses() == 0) {
             throw new Fault("key file " + file + " holds no keys: name a log of accesses, one key a line");
         }
-        return survey.report(shares);
-    }
-
-    private List<Finding> findings(Subject subject) {
-        List<Finding> findings = new ArrayList<>();
-        for (Check check : Checklist.checks()) {
-            findings.addAll(Phase.of(terminal, check.doing(), () -> check.findings(subject)));
-        }
-        return findings;
+        return counter.report(shares);
     }
 }

@@ -1,9 +1,8 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.Balance;
-import dev.clockwise.Movement;
-import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.check.KeyReport.HeavyKey;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
@@ -27,7 +26,7 @@ final class CheckJson {
     }
 
     private void body() {
-        Topology topology = report.subject().topology();
+        Topology topology = report.topology();
         json.object(
                 "topology",
                 () -> json.text("name", report.name())
@@ -38,10 +37,10 @@ final class CheckJson {
                         .text(
                                 "placementFingerprint",
                                 topology.placementFingerprint().toString()));
-        balance("balance", report.subject().balance());
+        balance("balance", report.balance());
         json.array("findings", report.findings(), this::finding).number("count", report.count());
-        keys(report.subject().keys());
-        load(report.proposal());
+        keys(report.keys());
+        load(report.load());
     }
 
     private void balance(String name, Balance balance) {
@@ -88,14 +87,14 @@ final class CheckJson {
         });
     }
 
-    private void heavy(String name, KeyReport keys, List<Heavy> heavies) {
+    private void heavy(String name, KeyReport keys, List<HeavyKey> heavies) {
         json.array(
                 name,
                 heavies,
                 each -> json.object(() -> {
-                    byte[] bytes = each.bytes();
+                    byte[] bytes = each.key().start();
                     json.key(bytes, 0, bytes.length)
-                            .flag("cut", each.isCut())
+                            .flag("cut", each.key().isCut())
                             .number("least", each.least())
                             .number("most", each.most())
                             .number("part", keys.part(each.least()).toDouble())
@@ -104,34 +103,28 @@ final class CheckJson {
                 }));
     }
 
-    private void load(@Nullable LoadProposal proposal) {
-        if (proposal == null) {
+    private void load(@Nullable LoadReport load) {
+        if (load == null) {
             json.nothing("load");
             return;
         }
         json.object("load", () -> {
-            json.number("maxOverMean", proposal.maxOverMean().toDouble());
+            json.number("maxOverMean", load.fullest().ratio());
             json.array(
                     "nodes",
-                    proposal.nodes(),
+                    load.nodes(),
                     each -> json.object(() -> json.text("id", each.node().id())
                             .number("load", each.load().toDouble())
                             .number("target", each.target().toDouble())
                             .weight("weight", each.node().weight())
                             .weight("proposed", each.weight())));
-            moved(report.moved());
-            json.text("command", report.command());
+            LoadReport.Proposal proposal = load.proposal();
+            if (proposal == null) {
+                json.nothing("moved").nothing("command");
+            } else {
+                json.object("moved", () -> json.share(proposal.moved()).text("method", proposal.method().toString()));
+                json.text("command", proposal.command());
+            }
         });
-    }
-
-    private void moved(@Nullable Movement moved) {
-        if (moved == null) {
-            json.nothing("moved");
-        } else {
-            Share share = moved.moved();
-            json.object(
-                    "moved",
-                    () -> json.share(share).text("method", moved.method().toString()));
-        }
     }
 }

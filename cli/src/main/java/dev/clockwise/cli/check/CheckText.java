@@ -1,12 +1,11 @@
 package dev.clockwise.cli.check;
 
-import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.check.KeyReport.HeavyKey;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.placement.JumpRule;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 
 /** A check for people: the findings, then what the keys tell, then the weights proposed. */
@@ -23,18 +22,18 @@ final class CheckText {
     }
 
     void print() {
-        Topology topology = report.subject().topology();
-        line(terminal.bold(Text.plain(report.name())) + ": " + topology.rule().type() + " over "
-                + Text.plural(topology.nodes().size(), "node") + ", " + Text.copies(topology.replicas())
+        Topology topology = report.topology();
+        line(terminal.bold(Wording.plain(report.name())) + ": " + topology.rule().type() + " over "
+                + Wording.plural(topology.nodes().size(), "node") + ", " + Wording.copies(topology.replicas())
                 + " of each key, epoch " + topology.epoch());
         findings();
-        KeyReport keys = report.subject().keys();
+        KeyReport keys = report.keys();
         if (keys != null) {
             keys(keys);
         }
-        LoadProposal proposal = report.proposal();
-        if (proposal != null) {
-            load(proposal);
+        LoadReport load = report.load();
+        if (load != null) {
+            load(load);
         }
     }
 
@@ -54,20 +53,20 @@ final class CheckText {
         }
         line("");
         long accepted = report.findings().size() - report.count();
-        String count = report.count() == 0 ? "No findings" : Text.plural(report.count(), "finding");
-        line(terminal.bold(count + (accepted == 0 ? "." : ", " + Text.count(accepted) + " accepted.")));
+        String count = report.count() == 0 ? "No findings" : Wording.plural(report.count(), "finding");
+        line(terminal.bold(count + (accepted == 0 ? "." : ", " + Wording.count(accepted) + " accepted.")));
     }
 
     private void field(String name, String text, boolean dim) {
-        String shown = "  " + name + " ".repeat(8 - name.length()) + Text.plain(text);
+        String shown = "  " + name + " ".repeat(8 - name.length()) + Wording.plain(text);
         line(dim ? terminal.dim(shown) : shown);
     }
 
     private void keys(KeyReport keys) {
         line("");
-        line(terminal.bold("Keys") + ": " + Text.plural(keys.accesses(), "access", "accesses") + " of about "
-                + Text.plural(keys.distinct(), "different key")
-                + (keys.isTagged() ? ", with " + Text.plural(keys.distinctParts(), "different hashed part") : ""));
+        line(terminal.bold("Keys") + ": " + Wording.plural(keys.accesses(), "access", "accesses") + " of about "
+                + Wording.plural(keys.distinct(), "different key")
+                + (keys.isTagged() ? ", with " + Wording.plural(keys.distinctParts(), "different hashed part") : ""));
         line("Verdict: " + keys.verdict());
         if (!keys.keys().isEmpty()) {
             line("");
@@ -82,15 +81,15 @@ final class CheckText {
         }
     }
 
-    private void heavy(String heading, KeyReport keys, List<Heavy> heavies, long error) {
+    private void heavy(String heading, KeyReport keys, List<HeavyKey> heavies, long error) {
         Table table = new Table(heading, ">ACCESSES", ">PART", "WHERE");
-        for (Heavy each : heavies) {
-            byte[] bytes = each.bytes();
-            String key = bytes.length == 0 ? "\"\"" : Text.key(bytes, 0, bytes.length);
-            String text = key + (each.isCut() ? "…" : "");
+        for (HeavyKey each : heavies) {
+            byte[] bytes = each.key().start();
+            String key = bytes.length == 0 ? "\"\"" : Wording.key(bytes, 0, bytes.length);
+            String text = key + (each.key().isCut() ? "…" : "");
             table.row(
                     text,
-                    (each.least() == each.most() ? "" : "≥ ") + Text.count(each.least()),
+                    (each.least() == each.most() ? "" : "≥ ") + Wording.count(each.least()),
                     keys.part(each.least()).toPercent(1),
                     where(each));
         }
@@ -98,68 +97,45 @@ final class CheckText {
         line(
                 error == 0
                         ? "counted exactly"
-                        : "counted in bounded memory: each was accessed at most " + Text.count(error) + " times more");
+                        : "counted in bounded memory: each was accessed at most " + Wording.count(error) + " times more");
     }
 
-    private static String where(Heavy heavy) {
+    private static String where(HeavyKey heavy) {
         Node node = heavy.node();
         if (node.isNone()) {
             return "spread";
         }
         return heavy.there() >= heavy.least()
-                ? "all at " + Text.id(node)
-                : Math.round(100.0 * heavy.there() / heavy.least()) + " % at " + Text.id(node) + ", the most";
+                ? "all at " + Wording.id(node)
+                : Math.round(100.0 * heavy.there() / heavy.least()) + " % at " + Wording.id(node) + ", the most";
     }
 
-    private void load(LoadProposal proposal) {
+    private void load(LoadReport load) {
         line("");
-        line(terminal.bold("Load") + ": max/mean "
-                + Text.ratio(proposal.maxOverMean().toDouble()) + " (measured)");
-        String command = report.command();
-        Movement moved = report.moved();
-        if (command == null || moved == null) {
-            line("No other weights are proposed: " + whyNone(proposal) + ".");
+        line(terminal.bold("Load") + ": max/mean " + Wording.ratio(load.fullest().ratio()) + " (measured)");
+        LoadReport.Proposal proposal = load.proposal();
+        if (proposal == null) {
+            line("No other weights are proposed: " + load.whyNone() + ".");
             return;
         }
         Table table = new Table("NODE", ">LOAD", ">TARGET", ">WEIGHT", ">PROPOSED");
-        List<LoadProposal.NodeLoad> nodes = proposal.nodes();
-        for (LoadProposal.NodeLoad each : nodes.subList(0, Math.min(LISTED, nodes.size()))) {
+        for (LoadReport.NodeLoad each : load.nodes().stream().limit(LISTED).toList()) {
             table.row(
-                    Text.id(each.node()),
-                    each.load().toPercent(1),
-                    each.target().toPercent(1),
+                    Wording.id(each.node()),
+                    Wording.percent(each.load()),
+                    Wording.percent(each.target()),
                     each.node().weight().toPlainString(),
                     each.weight().toPlainString());
         }
         table.print(terminal);
-        if (nodes.size() > LISTED) {
-            line("… and " + Text.plural(nodes.size() - LISTED, "more node") + " (--json lists all, and the command)");
+        int more = load.nodes().size() - LISTED;
+        if (more > 0) {
+            line("… and " + Wording.plural(more, "more node") + " (--json lists all, and the command)");
         }
-        line("These weights move " + moved.moved().toPercent(1) + " of keys (" + moved.method() + ").");
-        if (proposal.isLimited()) {
-            line("A weight changes at most " + LoadProposal.MOST_FACTOR
-                    + "-fold in one step: a load that is further off is often a hot key's.");
-        }
-        line("One step: it takes it that load follows share, which a hot key does not. Measure again afterwards, with");
-        line(nodes.size() > LISTED ? "--size and the weights of now" : report.sizes());
-        line("added, for weights then no longer tell what nodes can take. To see what moves:");
-        line(nodes.size() > LISTED ? "clockwise plan … --weight ID=WEIGHT …" : command);
-    }
-
-    private String whyNone(LoadProposal proposal) {
-        if (proposal.isEven()) {
-            return "each node is within " + LoadProposal.NOISE.toPercent(0) + " of what it should take";
-        }
-        if (!report.subject().hasWeights()) {
-            return "in a placement of type "
-                    + report.subject().topology().rule().type()
-                    + " weights move nothing, for the document says who owns what";
-        }
-        if (proposal.isChange()) {
-            return "those that load asks for cannot be placed";
-        }
-        return report.subject().topology().rule() instanceof JumpRule
-                ? "none of whole buckets come closer"
-                : "none that a node can have come closer";
+        line("These weights move " + Wording.percent(proposal.moved()) + " of keys (" + proposal.method() + "). See how:");
+        line("  " + (more > 0 ? "clockwise plan … --weight ID=WEIGHT …" : proposal.command()));
+        line("One step changes a weight at most " + LoadReport.MOST_FACTOR + "-fold. It does not help against a hot key.");
+        line("Measure again after the change. Then add this option, which says what the nodes can take:");
+        line("  " + (more > 0 ? "--size ID=OLD_WEIGHT,…" : proposal.sizeOption()));
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,50 +15,46 @@ import java.util.Map;
 final class CopiesCheck implements Check {
 
     @Override
-    public String doing() {
-        return "counting nodes and zones";
-    }
-
-    @Override
-    public List<Finding> findings(Subject subject) {
+    public List<Finding> findings(CheckInput input) {
         List<Finding> findings = new ArrayList<>();
-        int copies = subject.topology().replicas();
+        int copies = input.topology().replicas();
         List<Node> active =
-                subject.active().stream().map(Balance.NodeShare::node).toList();
+                input.active().stream().map(Balance.NodeShare::node).toList();
         if (copies == 1 && !active.isEmpty()) {
-            findings.add(oneCopy(subject));
+            findings.add(oneCopy(input));
         }
         addZones(findings, copies, active);
         if (copies > active.size()) {
-            findings.add(tooMany(subject, active.size()));
+            findings.add(tooMany(input, active.size()));
         }
         return findings;
     }
 
-    private static Finding tooMany(Subject subject, int active) {
-        int copies = subject.topology().replicas();
-        boolean isDrained = subject.topology().nodes().size() > active;
+    private static Finding tooMany(CheckInput input, int active) {
+        int copies = input.topology().replicas();
+        boolean isDrained = input.topology().nodes().size() > active;
         return new Finding(
                 FindingName.COPIES_OVER_NODES,
-                Words.count(copies) + (copies == 1 ? " copy" : " copies") + " of each key on "
-                        + Words.plural(active, "active node"),
+                Wording.count(copies) + (copies == 1 ? " copy" : " copies") + " of each key on "
+                        + Wording.plural(active, "active node"),
                 active,
-                "at least " + Words.plural(copies, "active node"),
+                "at least " + Wording.plural(copies, "active node"),
                 "add nodes" + (isDrained ? ", or give a drained one a weight above 0" : "")
                         + (active == 0 ? "" : ", or lower replicas"));
     }
 
-    private static Finding oneCopy(Subject subject) {
-        Share largest = subject.active().stream()
+    private static Finding oneCopy(CheckInput input) {
+        Share largest = input.active().stream()
                 .map(Balance.NodeShare::share)
                 .max(Comparator.naturalOrder())
                 .orElse(Share.ZERO);
         return new Finding(
                 FindingName.ONE_COPY,
-                "1 copy of each key: losing a node loses up to " + Words.percent(largest) + " of them",
+                "1 copy of each key: losing a node loses up to " + Wording.percent(largest) + " of them",
                 1,
                 "at least 2 copies of what cannot be fetched again",
-                "set replicas: 2 or more, or accept it for a cache");
+                "accept it for a cache, or set replicas: 2 and write the copies in your own code;"
+                        + " clockwise up does not make copies yet");
     }
 
     private static void addZones(List<Finding> findings, int copies, List<Node> active) {
@@ -81,7 +78,7 @@ final class CopiesCheck implements Check {
                     one
                             ? (active.size() == 1
                                             ? "the only active node is"
-                                            : "all " + Words.count(active.size()) + " active nodes are")
+                                            : "all " + Wording.count(active.size()) + " active nodes are")
                                     + " in one zone: losing it loses all"
                             : "no node names its zone: all copies of a key may lie in one",
                     sizes.size(),
@@ -90,10 +87,10 @@ final class CopiesCheck implements Check {
         } else if (domains < placed) {
             findings.add(new Finding(
                     FindingName.COPIES_OVER_ZONES,
-                    Words.count(placed) + " copies of each key over " + Words.plural(domains, "zone")
+                    Wording.count(placed) + " copies of each key over " + Wording.plural(domains, "zone")
                             + ": losing a zone loses up to " + most(placed, sizes.values(), unnamed) + " of them",
                     domains,
-                    "at least " + Words.plural(placed, "zone"),
+                    "at least " + Wording.plural(placed, "zone"),
                     "spread nodes over more zones, or lower replicas"));
         }
     }

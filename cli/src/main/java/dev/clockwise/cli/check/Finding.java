@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name which kind it is
  * @param found what was found, with its figure
- * @param figure the figure alone; null where there is none to be had
+ * @param figure the figure alone; null if there is none
  * @param limit what it should be
  * @param remedy what to do about it
  */
-public record Finding(
+record Finding(
         FindingName name, String found, @Nullable Double figure, String limit, String remedy) {
 
     Finding(FindingName name, String found, double figure, String limit, String remedy) {

@@ -1,235 +1,126 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.Balance;
-import dev.clockwise.Movement;
-import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
-import dev.clockwise.Topology;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.Odds;
-import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 
-/** Whether the hash has values enough, and spreads keys that are alike. */
+/** Does the hash have enough values? */
 final class HashCheck implements Check {
 
-    /** Colliding points that are expected, from which on a collision is more than bad luck. */
+    /** The limit for the expected number of colliding points. */
     private static final double MOST_COLLISIONS = 0.1;
 
-    /** Hash values of the smallest node where nodes own cells: one more or less is then a hundredth of its share. */
+    /** With so many hash values, one value is 1 % of a node's share. */
     private static final long LEAST_VALUES = 100;
 
-    /** Where each value falls to a node by chance: chance is then a hundredth of its share, 1/√10,000. */
+    /** If each value falls to a node by chance, a share of so many values varies by 1 %. */
     private static final long LEAST_VALUES_BY_CHANCE = 10_000;
 
     @Override
-    public String doing() {
-        return "measuring the hash";
+    public List<Finding> findings(CheckInput input) {
+        if (input.active().size() < 2) {
+            return List.of();
+        }
+        return partOfTheRing(input).or(() -> collisions(input)).or(() -> coarseShares(input)).stream()
+                .toList();
     }
 
-    @Override
-    public List<Finding> findings(Subject subject) {
-        List<Finding> findings = new ArrayList<>();
-        if (subject.active().size() < 2) {
-            return findings;
+    private static Optional<Finding> partOfTheRing(CheckInput input) {
+        PositionHash keys = input.placement().keyHash();
+        if (!(input.placement().ownership() instanceof Arcs) || count(keys).equals(keys.space().size())) {
+            return Optional.empty();
         }
-        addNarrow(findings, subject);
-        SequentialKeys worst = SequentialKeys.worst(subject);
-        if (worst.statistic() > worst.limit()) {
-            findings.add(new Finding(
-                    FindingName.UNSTABLE_HASH,
-                    String.format(
-                            Locale.ROOT,
-                            "%s spreads %s keys that count up (%s) with max/mean %.3f, where the shares have %.3f: a G"
-                                    + " statistic of %,.0f",
-                            subject.placement().keyHash().function(),
-                            Words.count(worst.keys()),
-                            worst.spelling(),
-                            worst.maxOverMean(),
-                            subject.balance().maxOverMean().toDouble(),
-                            worst.statistic()),
-                    worst.statistic(),
-                    String.format(Locale.ROOT, "%,.0f, which chance passes once in three million times", worst.limit()),
-                    unstableRemedy(subject)));
-        }
-        return findings;
-    }
-
-    private static String unstableRemedy(Subject subject) {
-        PlacementRule rule = subject.topology().rule();
-        if (rule instanceof DialectRule dialect) {
-            return DialectRemedy.ofHash(subject, dialect, HashCheck::spreads);
-        }
-        if (rule instanceof RingRule ring && ring.hasGivenPoints()) {
-            Movement later = Trial.between(
-                    subject.placement(),
-                    Placement.of(Topology.of(
-                            RendezvousRule.NATIVE, subject.topology().nodes())));
-            return "keep it while clients hash so; hashing keys with xxh3_64 moves " + Words.percent(later.moved())
-                    + " of them once (" + later.method() + ")";
-        }
-        return "hash keys with xxh3_64; all keys move once";
-    }
-
-    private static boolean spreads(Subject subject) {
-        SequentialKeys worst = SequentialKeys.worst(subject);
-        return worst.statistic() <= worst.limit();
-    }
-
-    private static void addNarrow(List<Finding> findings, Subject subject) {
-        PositionHash keys = subject.placement().keyHash();
-        if (subject.placement().ownership() instanceof Arcs
-                && keys.range().compareTo(keys.space().size()) < 0) {
-            findings.add(narrowerThanTheRing(subject, keys));
-            return;
-        }
-        double collisions = expectedCollisions(subject);
-        if (collisions > MOST_COLLISIONS) {
-            long points = subject.placement().footprint().points();
-            findings.add(new Finding(
-                    FindingName.NARROW_HASH,
-                    String.format(
-                            Locale.ROOT,
-                            "%s on %s: %.2f collisions are to be expected",
-                            Words.plural(points, "point"),
-                            values(ring(subject).pointHash()),
-                            collisions),
-                    collisions,
-                    MOST_COLLISIONS + " expected collisions",
-                    subject.topology().rule() instanceof DialectRule
-                            ? "accept it, as the system makes its points so; or " + DialectRemedy.leaving(subject)
-                            : wider(ring(subject).pointHash()) + ", or fewer points; all keys move once"));
-            return;
-        }
-        BigInteger values = valuesOfSmallest(subject);
-        boolean byChance = subject.placement().ownership() instanceof Odds;
-        long least = byChance ? LEAST_VALUES_BY_CHANCE : LEAST_VALUES;
-        if (values.compareTo(BigInteger.valueOf(least)) < 0) {
-            double coarseness = 1 / Math.max(1, values.doubleValue());
-            findings.add(new Finding(
-                    FindingName.NARROW_HASH,
-                    String.format(
-                            Locale.ROOT,
-                            "keys hash to %s, of which the smallest node gets %,d: its share %s %.1f %%",
-                            values(subject.placement().keyHash()),
-                            values,
-                            byChance ? "varies by chance by" : "comes in steps of",
-                            100 * (byChance ? Math.sqrt(coarseness) : coarseness)),
-                    values.doubleValue(),
-                    Words.count(least) + " values a node, for 1 %",
-                    remedy(subject)));
-        }
-    }
-
-    /** Keys that reach the beginning of a ring only, where few nodes have points, or one has. */
-    private static Finding narrowerThanTheRing(Subject subject, PositionHash keys) {
-        long owners =
-                subject.active().stream().filter(each -> !each.share().isZero()).count();
-        return new Finding(
+        return Optional.of(new Finding(
                 FindingName.NARROW_HASH,
-                String.format(
-                        Locale.ROOT,
-                        "keys hash to %,d positions of a ring of %s (%s): %,d of %,d nodes own all"
-                                + " that they reach, max/mean"
-                                + " %.3f",
-                        keys.range(),
-                        keys.space(),
-                        keys.function(),
-                        owners,
-                        subject.active().size(),
-                        subject.balance().maxOverMean().toDouble()),
+                "keys reach only a part of the ring: " + values(keys),
                 keys.range().doubleValue(),
                 keys.space() + " positions, all of the ring",
-                subject.topology().rule() instanceof DialectRule dialect
-                        ? DialectRemedy.ofHash(subject, dialect, HashCheck::reachesAll)
-                        : "hash keys with a function of as many bits as the ring; all keys move once");
+                "use a key hash that is as wide as the ring, in every client; all keys move once"));
     }
 
-    private static boolean reachesAll(Subject subject) {
-        PositionHash keys = subject.placement().keyHash();
-        return keys.range().compareTo(keys.space().size()) >= 0;
+    private static Optional<Finding> collisions(CheckInput input) {
+        if (!(form(input) instanceof RingRule ring) || !ring.hasLabels()) {
+            return Optional.empty();
+        }
+        long points = input.placement().footprint().points();
+        double collisions = points * (points - 1.0) / 2 / count(ring.pointHash()).doubleValue();
+        if (collisions <= MOST_COLLISIONS) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                FindingName.NARROW_HASH,
+                Wording.plural(points, "point") + " on " + values(ring.pointHash()) + ": " + Wording.ratio(collisions)
+                        + " collisions are expected",
+                collisions,
+                MOST_COLLISIONS + " expected collisions",
+                unlessDialect(input, wider(ring.pointHash()) + ", or fewer points; all keys move once")));
     }
 
-    private static String remedy(Subject subject) {
-        if (subject.topology().rule() instanceof DialectRule) {
-            return "use fewer nodes, or " + DialectRemedy.leaving(subject);
+    private static Optional<Finding> coarseShares(CheckInput input) {
+        PositionHash keys = input.placement().keyHash();
+        Share smallest = Collections.min(input.active().stream().map(Balance.NodeShare::ideal).toList());
+        BigInteger values = count(keys).multiply(smallest.numerator()).divide(smallest.denominator());
+        long least = input.placement().ownership() instanceof Odds ? LEAST_VALUES_BY_CHANCE : LEAST_VALUES;
+        if (values.compareTo(BigInteger.valueOf(least)) >= 0) {
+            return Optional.empty();
         }
-        PlacementRule rule = form(subject);
-        PositionHash hash = subject.placement().keyHash();
-        if (rule instanceof SlotTableRule table) {
-            boolean isFull = table.equals(SlotTableRule.REDIS_CLUSTER) || table.slots() == SlotTableRule.MAX_SLOTS;
-            return isFull
-                    ? "use fewer nodes, or another type of placement: there are no more slots; all keys move once"
-                    : "use more slots" + (isCutShort(hash) ? ", for which " + longer(hash) : "")
-                            + ", or fewer nodes; all keys move once";
+        return Optional.of(new Finding(
+                FindingName.NARROW_HASH,
+                "the smallest node gets only " + Wording.count(values.longValue()) + " of " + values(keys),
+                values.doubleValue(),
+                Wording.count(least) + " values a node, so that shares are right to 1 %",
+                unlessDialect(input, finer(form(input), keys))));
+    }
+
+    private static String finer(PlacementRule rule, PositionHash keys) {
+        if (rule instanceof SlotTableRule) {
+            return "use fewer nodes, or a placement with more slots; all keys move once";
         }
-        return count(hash).bitLength() > Long.SIZE
+        return isWide(keys)
                 ? "raise the smallest weight, or drain its node with weight 0"
-                : wider(hash) + ", or fewer nodes; all keys move once";
+                : wider(keys) + ", or fewer nodes; all keys move once";
     }
 
-    /**
-     * What gives a hash 2^64 values or more: more of the digest where it has more, another function, a larger space.
-     */
+    /** A remedy that changes the rule. A dialect gets another remedy, because its system fixes the rule. */
+    static String unlessDialect(CheckInput input, String remedy) {
+        return input.topology().rule() instanceof DialectRule
+                ? "accept it, or leave this dialect: see docs/leaving.md"
+                : remedy;
+    }
+
+    /** How to give a hash 2^64 values. */
     static String wider(PositionHash hash) {
-        boolean isNarrow = hash.space().size().bitLength() <= Long.SIZE;
-        return isCutShort(hash) ? longer(hash) + (isNarrow ? " and space: 2^64" : "") : "use space: 2^64";
+        return hash.cut().bytes() < Long.BYTES ? "use hash: xxh3_64 with space: 2^64" : "use space: 2^64";
     }
 
-    private static boolean isCutShort(PositionHash hash) {
-        return hash.cut().bytes() < Long.BYTES;
-    }
-
-    private static String longer(PositionHash hash) {
-        return hash.function().digestBytes() < Long.BYTES
-                ? "hash with 8 bytes or more, such as xxh3_64"
-                : "use 8 bytes or more of the digest";
+    /** Whether a hash has 2^64 values or more. */
+    static boolean isWide(PositionHash hash) {
+        return count(hash).bitLength() > Long.SIZE;
     }
 
     private static String values(PositionHash hash) {
         BigInteger count = count(hash);
-        String number =
-                count.bitCount() == 1 && count.bitLength() > 16 ? "2^" + (count.bitLength() - 1) : count.toString();
-        return number + " hash values (" + hash.function() + ", " + hash.cut().bytes() + " bytes, space " + hash.space()
-                + ")";
+        boolean isPower = count.bitCount() == 1 && count.bitLength() > 16;
+        return (isPower ? "2^" + (count.bitLength() - 1) : count.toString()) + " hash values (" + hash.function() + ", "
+                + hash.cut().bytes() + " bytes, space " + hash.space() + ")";
     }
 
-    /** How many positions a hash can reach. */
-    static BigInteger count(PositionHash hash) {
+    private static BigInteger count(PositionHash hash) {
         return hash.range().min(hash.space().size());
     }
 
-    /** The pairs of points that chance puts at one position: n (n - 1) / 2 pairs over the positions there are. */
-    private static double expectedCollisions(Subject subject) {
-        if (!(form(subject) instanceof RingRule ring) || !ring.hasLabels()) {
-            return 0;
-        }
-        double points = subject.placement().footprint().points();
-        return points * (points - 1) / 2 / count(ring.pointHash()).doubleValue();
-    }
-
-    private static PlacementRule form(Subject subject) {
-        return subject.topology().rule().form(subject.topology());
-    }
-
-    private static RingRule ring(Subject subject) {
-        return (RingRule) form(subject);
-    }
-
-    private static BigInteger valuesOfSmallest(Subject subject) {
-        Share least = subject.active().stream()
-                .map(Balance.NodeShare::ideal)
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-        return count(subject.placement().keyHash()).multiply(least.numerator()).divide(least.denominator());
+    private static PlacementRule form(CheckInput input) {
+        return input.topology().rule().form(input.topology());
     }
 }

@@ -7,6 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,9 +17,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Ids that are something else than a name: an address, which changes when the machine moves, or a place in a list,
- * which changes when the list does. Harmless where the document says who owns what. Names that end in a number, such as
- * {@code cache-3}, are names.
+ * Are the ids stable names? An address changes when the machine moves. A place in a list changes with the list. Both
+ * are harmless if the document gives the points.
  */
 final class IdCheck implements Check {
 
@@ -33,17 +33,12 @@ final class IdCheck implements Check {
     private static final Pattern NUMBER = Pattern.compile("0|[1-9]\\d{0,8}");
 
     @Override
-    public String doing() {
-        return "working out what a new id would move";
-    }
-
-    @Override
-    public List<Finding> findings(Subject subject) {
+    public List<Finding> findings(CheckInput input) {
         List<Finding> findings = new ArrayList<>();
-        boolean idsPlace = subject.topology().rule().givenPoints().isEmpty();
-        if (idsPlace && subject.active().size() > 1) {
-            addAddresses(findings, subject);
-            addPositions(findings, subject);
+        boolean idsPlace = input.topology().rule().givenPoints().isEmpty();
+        if (idsPlace && input.active().size() > 1) {
+            addAddresses(findings, input);
+            addPositions(findings, input);
         }
         return findings;
     }
@@ -52,9 +47,9 @@ final class IdCheck implements Check {
         return node.id().equals(node.address()) || ADDRESS.matcher(node.id()).matches();
     }
 
-    private static void addAddresses(List<Finding> findings, Subject subject) {
+    private static void addAddresses(List<Finding> findings, CheckInput input) {
         List<Balance.NodeShare> addresses =
-                subject.active().stream().filter(each -> isAddress(each.node())).toList();
+                input.active().stream().filter(each -> isAddress(each.node())).toList();
         if (addresses.isEmpty()) {
             return;
         }
@@ -62,24 +57,22 @@ final class IdCheck implements Check {
                 .max(Comparator.comparing(Balance.NodeShare::share))
                 .orElseThrow()
                 .node();
-        Topology topology = subject.topology();
+        Topology topology = input.topology();
         String next = Trial.unusedId(topology, node.id());
         Topology renamed = topology.withEpoch(0).minus(node.id()).plus(Trial.renamed(node, next));
-        Movement movement = Trial.between(subject.placement(), Placement.of(renamed));
+        Movement movement = Trial.between(input.placement(), Placement.of(renamed));
         Share moved = movedBut(movement, node.id(), next);
         if (!moved.isZero()) {
             findings.add(new Finding(
                     FindingName.IDS_LIKE_ADDRESSES,
-                    Words.plural(addresses.size(), "id") + (addresses.size() == 1 ? " looks" : " look")
-                            + " like an address: were " + node.quotedId() + " to get another, " + Words.percent(moved)
-                            + " of keys would move (" + movement.method() + ")",
+                    Wording.plural(addresses.size(), "id") + (addresses.size() == 1 ? " looks" : " look")
+                            + " like an address: if " + node.quotedId() + " gets a new one, " + Wording.percent(moved)
+                            + " of keys move (" + movement.method() + ")",
                     moved.toDouble(),
                     "0 %: a new address moves no key where ids are names",
-                    subject.topology().rule().attributes().contains("server")
-                            ? "name nodes by what they are, such as cache-1, and set server to what is hashed now,"
-                                    + " which keeps all owners while servers keep their spelling"
-                            : "name nodes by what they are, such as cache-1, and put addresses under address; to keep"
-                                    + " today's owners, keep the ids and set address"));
+                    input.topology().rule().attributes().contains("server")
+                            ? "use names such as cache-1, and set server to what is hashed now, which keeps all owners"
+                            : "never change these ids: put a new address under address; name new nodes like cache-1"));
         }
     }
 
@@ -95,8 +88,8 @@ final class IdCheck implements Check {
         return moved;
     }
 
-    private static void addPositions(List<Finding> findings, Subject subject) {
-        Topology topology = subject.topology();
+    private static void addPositions(List<Finding> findings, CheckInput input) {
+        Topology topology = input.topology();
         List<Node> nodes = topology.nodes();
         if (!nodes.stream().allMatch(node -> NUMBER.matcher(node.id()).matches())) {
             return;
@@ -109,21 +102,18 @@ final class IdCheck implements Check {
         if (first > 1 || last - first != ordered.size() - 1) {
             return;
         }
-        Movement movement = Trial.between(subject.placement(), Placement.of(shifted(topology, ordered)));
+        Movement movement = Trial.between(input.placement(), Placement.of(shifted(topology, ordered)));
         Share moved = movedByShift(movement, ordered);
+        BigDecimal weights = nodes.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         findings.add(new Finding(
                 FindingName.IDS_LIKE_POSITIONS,
-                "ids only count from " + first + " to " + last + ": were node \"" + first
-                        + "\" to leave and the others to be counted anew, " + Words.percent(moved)
-                        + " of keys would move (" + movement.method() + ")",
+                "ids only count from " + first + " to " + last + ": if node \"" + first
+                        + "\" leaves and the others are renumbered, " + Wording.percent(moved)
+                        + " of keys move (" + movement.method() + ")",
                 moved.toDouble(),
-                Words.percent(Decimals.ratio(ordered.get(0).weight(), sum(ordered))) + ", what the leaver had",
+                Wording.percent(CheckInput.share(ordered.get(0).weight()).over(CheckInput.share(weights))) + ", what the leaver had",
                 "give each machine a name that it keeps, such as cache-" + first
                         + ", and never give a name to another machine; this moves keys once"));
-    }
-
-    private static BigDecimal sum(List<Node> nodes) {
-        return nodes.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
     }
 
     /** The topology once the first node has left, and each other has the id of the one before it. */
@@ -135,7 +125,7 @@ final class IdCheck implements Check {
         return Topology.of(topology.rule(), shifted).withReplicas(topology.replicas());
     }
 
-    /** All but what flows from each id to the one before it, for that is one machine. */
+    /** All but what flows from each id to the one before it: both ids are the same machine. */
     private static Share movedByShift(Movement movement, List<Node> ordered) {
         Map<String, String> before = new HashMap<>();
         for (int i = 1; i < ordered.size(); i++) {

@@ -1,9 +1,10 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.Share;
+import dev.clockwise.cli.check.KeyReport.HeavyKey;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** What the user's keys do to the nodes: no topology divides a key, or the keys of a hash tag. */
 final class KeyCheck implements Check {
@@ -11,56 +12,48 @@ final class KeyCheck implements Check {
     private static final Share ONE = Share.of(1, 1);
 
     @Override
-    public String doing() {
-        return "weighing keys";
-    }
-
-    @Override
-    public List<Finding> findings(Subject subject) {
+    public List<Finding> findings(CheckInput input) {
         List<Finding> findings = new ArrayList<>();
-        KeyReport keys = subject.keys();
+        KeyReport keys = input.keys();
         if (keys == null) {
-            findings.add(notMeasured(subject));
-        } else if (!subject.active().isEmpty()) {
-            addHotKey(findings, subject, keys);
-            addSkew(findings, subject, keys);
+            findings.add(notMeasured(input));
+        } else if (!input.active().isEmpty()) {
+            addHotKey(findings, input, keys);
+            addSkew(findings, input, keys);
         }
         return findings;
     }
 
-    private static Finding notMeasured(Subject subject) {
+    private static Finding notMeasured(CheckInput input) {
         return new Finding(
                 FindingName.NO_HOT_KEY_STRATEGY,
-                "no placement divides one key, and how heavy the heaviest is was not measured",
+                "hot keys were not measured; one hot key can overload its node",
                 null,
                 "a measurement",
-                "run clockwise check " + subject.words() + " --keys FILE with a log of accesses, one key a line");
+                "run clockwise check " + input.options() + " --keys FILE with a log of accesses, one key a line");
     }
 
-    /**
-     * A key alone, or the keys of one hash tag, pass the wanted balance where their part of the accesses over their
-     * node's part passes what is left of it.
-     */
-    private static void addHotKey(List<Finding> findings, Subject subject, KeyReport keys) {
-        Heavy heaviest = keys.heaviestPart();
+    /** A key or hash tag is hot if it alone takes more than the margin that {@code --balance} gives its node. */
+    private static void addHotKey(List<Finding> findings, CheckInput input, KeyReport keys) {
+        HeavyKey heaviest = keys.heaviestPart();
         if (heaviest == null) {
             return;
         }
         Share ofNode = keys.ofItsNode(heaviest);
-        Share limit = subject.wanted().minusOrZero(ONE);
+        Share limit = input.wanted().minusOrZero(ONE);
         if (ofNode.compareTo(limit) > 0) {
             boolean oneKey = keys.isOneKey();
             findings.add(new Finding(
                     FindingName.HOT_KEY,
                     (oneKey ? "one key takes " : "the keys of one hash tag take ")
-                            + Words.percent(keys.part(heaviest.least())) + " of accesses, " + Words.ratio(ofNode)
+                            + Wording.percent(keys.part(heaviest.least())) + " of accesses, " + Wording.ratio(ofNode.toDouble())
                             + " of what " + (oneKey ? "its" : "their") + " node "
                             + heaviest.node().quotedId() + " should take in all ("
-                            + Words.percent(keys.idealOf(heaviest)) + ")",
+                            + Wording.percent(keys.idealOf(heaviest)) + ")",
                     ofNode.toDouble(),
-                    Words.ratio(limit) + " of it, what max/mean " + Words.plain(subject.wanted())
+                    Wording.ratio(limit.toDouble()) + " of it, what max/mean " + input.maxBalance().toPlainString()
                             + " leaves (--balance)",
-                    hotRemedy(oneKey, subject.topology().replicas()) + "; weights and points do not help"));
+                    hotRemedy(oneKey, input.topology().replicas()) + "; weights and points do not help"));
         }
     }
 
@@ -71,27 +64,19 @@ final class KeyCheck implements Check {
         return cache + ", " + copy
                 + (oneKey
                         ? "or divide it into sub-keys"
-                        : "or divide them among several hash tags, for those of one always lie together");
+                        : "or divide them among several hash tags");
     }
 
-    private static void addSkew(List<Finding> findings, Subject subject, KeyReport keys) {
-        boolean ringIsFine = subject.balance().maxOverMean().compareTo(subject.wanted()) <= 0;
-        if (ringIsFine && keys.counted().maxOverMean().compareTo(subject.wanted()) > 0) {
+    private static void addSkew(List<Finding> findings, CheckInput input, KeyReport keys) {
+        boolean ringIsFine = input.balance().maxOverMean().compareTo(input.wanted()) <= 0;
+        if (ringIsFine && keys.counted().maxOverMean().compareTo(input.wanted()) > 0) {
             boolean chance = keys.cause() != KeyReport.Cause.KEYS;
-            String filled = keys.filled();
             findings.add(new Finding(
                     FindingName.SKEWED_KEYS,
-                    String.format(
-                                    Locale.ROOT,
-                                    "%s, where the shares have %.3f and %s %s at most %.3f by chance",
-                                    Words.maxOverMean(keys.counted()),
-                                    subject.balance().maxOverMean().toDouble(),
-                                    keys.parts(),
-                                    keys.distinctParts() == 1 ? "gives" : "give",
-                                    keys.ringAndChance())
-                            + (filled.isEmpty() ? "" : "; " + filled),
+                    "the accesses have max/mean " + Wording.ratio(keys.counted().maxOverMean().toDouble())
+                            + ", the shares only " + Wording.ratio(input.balance().maxOverMean().toDouble()),
                     keys.counted().maxOverMean().toDouble(),
-                    Words.wanted(subject),
+                    input.balanceLimit(),
                     chance
                             ? "use more, smaller " + (keys.isTagged() ? "hash tags" : "keys")
                                     + ", or count a longer time: so few do not even out"

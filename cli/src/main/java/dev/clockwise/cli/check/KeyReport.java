@@ -1,9 +1,12 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.Balance;
+import dev.clockwise.Node;
 import dev.clockwise.Share;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,21 +25,38 @@ import org.jspecify.annotations.Nullable;
  * @param prefixes the heaviest prefixes and hash tags, but those of which a longer one or a key has nearly all accesses
  * @param prefixError what their bounds may differ by
  */
-public record KeyReport(
+record KeyReport(
         long accesses,
         long distinct,
         boolean isTagged,
         long distinctParts,
-        @Nullable Heavy heaviestPart,
+        @Nullable HeavyKey heaviestPart,
         Balance ring,
         Balance counted,
-        List<Heavy> keys,
+        List<HeavyKey> keys,
         long keyError,
-        List<Heavy> prefixes,
+        List<HeavyKey> prefixes,
         long prefixError) {
 
+    /**
+     * A key or a prefix that is accessed often.
+     *
+     * @param key the key or prefix
+     * @param least the lower bound of its accesses
+     * @param most the upper bound
+     * @param node the node that takes most of them; {@link Node#NONE} if that is not known
+     * @param there at least so many go to that node
+     */
+    record HeavyKey(SketchKey key, long least, long most, Node node, long there) {
+
+        /** Whether this is a prefix of {@code other}, and {@code other} has nearly all of its accesses. */
+        boolean isCoveredBy(HeavyKey other) {
+            return key.isPrefixOf(other.key) && other.least >= least - least / 20;
+        }
+    }
+
     /** Where most of the skew comes from. */
-    public enum Cause {
+    enum Cause {
         /** The shares of the placement. */
         RING,
         /** Keys that are accessed more than others. */
@@ -51,18 +71,18 @@ public record KeyReport(
         }
     }
 
-    /** The share of one access more or less. */
-    public Share part(long count) {
+    /** So many accesses as a part of all. */
+    Share part(long count) {
         return Share.of(count, accesses);
     }
 
     /** What a key is known to take of the accesses, over what its node should take in all. */
-    Share ofItsNode(Heavy key) {
+    Share ofItsNode(HeavyKey key) {
         return part(key.least()).over(idealOf(key));
     }
 
     /** What the weights ask for of the node that takes the most of a key; all, where that is not known. */
-    Share idealOf(Heavy key) {
+    Share idealOf(HeavyKey key) {
         return ring.nodes().stream()
                 .filter(each -> each.node().isActive()
                         && each.node().id().equals(key.node().id()))
@@ -71,17 +91,14 @@ public record KeyReport(
                 .orElse(Share.of(1, 1));
     }
 
-    /**
-     * What so many different hashed parts, accessed alike, give on perfectly even shares at most, nineteen times in
-     * twenty.
-     */
-    public double chance() {
-        return Chance.maxOverMean(counted, distinctParts, Balance.NodeShare::ideal);
+    /** The max/mean that chance alone can give on perfectly even shares. */
+    double chance() {
+        return byChance(counted, distinctParts, Balance.NodeShare::ideal);
     }
 
-    /** What they give on the shares of the placement at most, nineteen times in twenty. */
-    public double ringAndChance() {
-        return Chance.maxOverMean(ring, distinctParts, Balance.NodeShare::share);
+    /** The max/mean that chance can give on the real shares. */
+    double ringAndChance() {
+        return byChance(ring, distinctParts, Balance.NodeShare::share);
     }
 
     /** Whether the keys of the heaviest part alone are all that their node should take, or more. */
@@ -96,16 +113,13 @@ public record KeyReport(
         if (!isTagged || heaviestPart == null || keys.isEmpty()) {
             return !isTagged;
         }
-        Heavy key = keys.get(0);
+        HeavyKey key = keys.get(0);
         return key.least() >= heaviestPart.least()
                 && key.node().id().equals(heaviestPart.node().id());
     }
 
-    /**
-     * Keys where those of one hashed part alone are all that their node should take, or more, or accesses are more
-     * uneven than ring and chance explain; else the one of these two that explains more.
-     */
-    public Cause cause() {
+    /** The keys are the cause if one fills its node, or if ring and chance cannot explain the skew. */
+    Cause cause() {
         if (isNodeFilled() || counted.maxOverMean().toDouble() > ringAndChance()) {
             return Cause.KEYS;
         }
@@ -113,11 +127,11 @@ public record KeyReport(
     }
 
     /** The cause with its figures, in one line. */
-    public String verdict() {
-        String figures = "Accesses have max/mean " + Words.ratio(counted.maxOverMean()) + "; the ring alone gives "
-                + Words.ratio(ring.maxOverMean()) + ", chance alone at most "
-                + String.format(Locale.ROOT, "%.3f", chance()) + ", both at most "
-                + String.format(Locale.ROOT, "%.3f", ringAndChance());
+    String verdict() {
+        String figures = "Accesses have max/mean " + Wording.ratio(counted.maxOverMean().toDouble()) + "; the ring alone gives "
+                + Wording.ratio(ring.maxOverMean().toDouble()) + ", chance alone at most "
+                + Wording.ratio(chance()) + ", both at most "
+                + Wording.ratio(ringAndChance());
         String filled = filled();
         return cause() + (filled.isEmpty() ? "" : ": " + filled) + ". " + figures;
     }
@@ -127,11 +141,26 @@ public record KeyReport(
         return heaviestPart == null || !isNodeFilled()
                 ? ""
                 : (isOneKey() ? "one key alone takes " : "one hash tag alone takes ")
-                        + Words.ratio(ofItsNode(heaviestPart)) + " of what its node should take in all";
+                        + Wording.ratio(ofItsNode(heaviestPart).toDouble()) + " of what its node should take in all";
     }
 
-    /** {@code 30,000 different keys}, or the hashed parts where keys with one lie together. */
-    String parts() {
-        return Words.plural(distinctParts, isTagged ? "different hashed part" : "different key");
+    /**
+     * The max/mean that chance passes at most one time in twenty, if all keys are accessed alike. This is Bernstein's
+     * inequality for each node, with the 5 % divided among the nodes.
+     */
+    static double byChance(Balance balance, long distinct, Function<Balance.NodeShare, Share> share) {
+        double keys = (double) distinct;
+        List<Balance.NodeShare> active =
+                balance.nodes().stream().filter(each -> each.node().isActive()).toList();
+        double log = Math.log(active.size() / 0.05);
+        double most = 0;
+        for (Balance.NodeShare each : active) {
+            double part = share.apply(each).toDouble();
+            double mean = keys * part;
+            double above = log / 3 + Math.sqrt(log * log / 9 + 2 * log * mean * (1 - part));
+            double bound = Math.min(keys, mean + above);
+            most = Math.max(most, part == 0 ? 0 : bound / keys / each.ideal().toDouble());
+        }
+        return most;
     }
 }

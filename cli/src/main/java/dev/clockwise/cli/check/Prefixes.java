@@ -28,7 +28,7 @@ final class Prefixes {
     /** Gives each part of the key that is a range of bytes, the shortest first, none of them the whole key. */
     void forEach(byte[] bytes, int offset, int length, Consumer<Part> sink) {
         int cuts = 0;
-        int end = offset + Math.min(length - 1, Piece.MOST_SHOWN);
+        int end = offset + Math.min(length - 1, SketchKey.MOST_SHOWN);
         for (int i = offset; i < end && cuts < MOST_CUTS; i++) {
             if (SEPARATORS.indexOf((char) bytes[i]) >= 0) {
                 sink.accept(new Part(offset, i + 1 - offset));

@@ -6,17 +6,13 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.placement.Odds;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** A change that a check tries out: the node that it needs, and what would move. */
+/** Tries a change for the figure of a finding: how many keys would move? */
 final class Trial {
 
-    /**
-     * Keys that are counted where flows between all pairs of nodes are too many: within 0.3 % nineteen times in twenty.
-     */
+    /** So many keys give a share to within 0.3 %, nineteen times in twenty. */
     private static final int COUNTED_KEYS = 100_000;
 
     private Trial() {}
@@ -25,15 +21,7 @@ final class Trial {
         return Movement.bestMethod(before, after) != Method.COUNTED ? Movement.of(before, after) : counted(before, after);
     }
 
-    /**
-     * The same of two sides that know the nodes by other texts: where owners are drawn, what is expected would take the
-     * draws of a node for the same ones on both sides, so keys are counted.
-     */
-    static Movement measured(Placement before, Placement after) {
-        return before.ownership() instanceof Odds ? counted(before, after) : between(before, after);
-    }
-
-    private static Movement counted(Placement before, Placement after) {
+    static Movement counted(Placement before, Placement after) {
         KeyMovement counter = Movement.counting(before, after);
         for (int i = 0; i < COUNTED_KEYS; i++) {
             counter.add(("key:" + i).getBytes(StandardCharsets.US_ASCII));
@@ -61,15 +49,5 @@ final class Trial {
             renamed = renamed.withAttribute(attribute.getKey(), attribute.getValue());
         }
         return renamed;
-    }
-
-    /** A node that is not there yet, of the weight of the first active one. */
-    static Node joiner(Topology topology) {
-        BigDecimal weight = topology.nodes().stream()
-                .filter(Node::isActive)
-                .map(Node::weight)
-                .findFirst()
-                .orElse(BigDecimal.ONE);
-        return Node.of(unusedId(topology, "joiner")).withWeight(weight);
     }
 }

@@ -1,4 +1,10 @@
-/** The production checklist of a topology: what {@code clockwise check} looks at and finds. */
+/**
+ * {@code clockwise check}: the production checklist. {@code CheckCommand} reads the options into a {@code CheckInput}.
+ * Each {@code Check} turns it into findings. {@code CheckText} and {@code CheckJson} print the {@code CheckReport}.
+ *
+ * <p>To add a finding: name it in {@code FindingName}, return it from the check of its topic, and add its row to {@code
+ * docs/checklist.md}. For a new topic, copy {@code ModuloCheck} and its test, and list the class in {@code Check.all}.
+ */
 @NullMarked
 package dev.clockwise.cli.check;
 

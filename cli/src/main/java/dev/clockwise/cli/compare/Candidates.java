@@ -78,7 +78,6 @@ public final class Candidates {
                 planner(SlotTableRule.REDIS_CLUSTER),
                 "for clients of Redis Cluster; its slots are in the document"));
         all.add(free(JumpRule.NATIVE, false, "no weights; only the last node of the list may leave"));
-        all.add(planned(RingRule.RANGE, new Slices(), "for a set that stays: one neighbour takes all of a lost node"));
         all.add(free(ModuloRule.NATIVE, false, "the baseline: a change moves nearly every key"));
         return all;
     }
@@ -107,17 +106,19 @@ public final class Candidates {
 
     /** A rule that is none of the candidates. */
     private static Candidate unknown(PlacementRule rule) {
-        boolean uncapped = rule instanceof SlotsRule slots && slots.capacity().isEmpty();
-        boolean minimal =
-                rule instanceof RendezvousRule || uncapped || (rule instanceof RingRule ring && isMinimal(ring));
-        return new Candidate(name(rule), rule, planner(rule), minimal, true, "as the topology has it");
+        return new Candidate(name(rule), rule, planner(rule), isMinimal(rule), true, "as the topology has it");
     }
 
-    /** Whether the points of each node are its own matter, and who owns a point that several have is too. */
-    private static boolean isMinimal(RingRule ring) {
-        boolean byOthers = ring.hasLabels()
-                && (ring.count().isShare() || ring.label().attributes().contains(Listing.ORDER));
-        return !byOthers && ring.tie() != Tie.BY_POSITION;
+    /** Whether each key of a lost node goes to the next node of its preference list, and no other key moves. */
+    static boolean isMinimal(PlacementRule rule) {
+        if (rule instanceof RingRule ring) {
+            boolean dependsOnOthers = ring.hasLabels()
+                    && (ring.count().isShare() || ring.label().attributes().contains(Listing.ORDER));
+            return !dependsOnOthers && ring.tie() != Tie.BY_POSITION;
+        }
+        return rule instanceof RendezvousRule
+                || rule instanceof SlotTableRule
+                || (rule instanceof SlotsRule slots && slots.capacity().isEmpty());
     }
 
     /** What people know the placement by a rule by. */

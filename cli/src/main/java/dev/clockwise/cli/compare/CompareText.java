@@ -7,6 +7,7 @@ import dev.clockwise.cli.terminal.Panels;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.cli.terminal.Units;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -35,7 +36,7 @@ final class CompareText {
         legend();
         limits();
         line("");
-        line(terminal.bold("Advice") + ": " + Text.plain(report.advice().sentence()) + ".");
+        line(terminal.bold("Advice") + ": " + Wording.plain(report.advice().sentence()) + ".");
     }
 
     private void line(String text) {
@@ -45,14 +46,14 @@ final class CompareText {
     private void heading() {
         Scenario scenario = report.comparison().scenario();
         int nodes = scenario.topology().nodes().size();
-        line(terminal.bold(Text.plain(report.name())) + " (epoch " + report.epoch() + ", "
-                + Text.plural(nodes, "node") + "): "
-                + Text.plural(report.lines().size(), "placement") + " side by side");
+        line(terminal.bold(Wording.plain(report.name())) + " (epoch " + report.epoch() + ", "
+                + Wording.plural(nodes, "node") + "): "
+                + Wording.plural(report.lines().size(), "placement") + " side by side");
         Node joiner = scenario.joiner();
         String zone = joiner.zone();
-        line("join   of " + Text.id(joiner) + ", weight "
+        line("join   of " + Wording.id(joiner) + ", weight "
                 + joiner.weight().toPlainString()
-                + (zone == null ? "" : ", zone " + Text.plain(zone)));
+                + (zone == null ? "" : ", zone " + Wording.plain(zone)));
         if (hasLeaves()) {
             line("leave  of " + scenario.leaver().map(Text::plain).orElse(eachNode()));
         }
@@ -88,14 +89,14 @@ final class CompareText {
                 .column(">MAX/MEAN", line -> maxOverMean(line.row()))
                 .column(
                         ">MIN/MEAN",
-                        line -> Text.ratio(line.row().balance().minOverMean().toDouble()));
+                        line -> Wording.ratio(line.row().balance().minOverMean().toDouble()));
         if (report.keys() != null) {
             panels.column(
                             ">KEYS MAX",
-                            counted(c -> Text.ratio(c.balance().maxOverMean().toDouble())))
+                            counted(c -> Wording.ratio(c.balance().maxOverMean().toDouble())))
                     .column(
                             ">MIN",
-                            counted(c -> Text.ratio(c.balance().minOverMean().toDouble())));
+                            counted(c -> Wording.ratio(c.balance().minOverMean().toDouble())));
         }
         if (hasLeaves()) {
             panels.column(">AFTER A LOSS", line -> afterLoss(line.row().losses()));
@@ -104,7 +105,7 @@ final class CompareText {
 
     private static String maxOverMean(Row row) {
         String mark = row.balance().method() == Method.EXACT ? "" : "~";
-        return mark + Text.ratio(row.maxOverMean());
+        return mark + Wording.ratio(row.maxOverMean());
     }
 
     private static Function<Line, String> counted(Function<Counted, String> figure) {
@@ -116,7 +117,7 @@ final class CompareText {
             return NONE;
         }
         String mark = losses.method() == Method.EXACT ? "" : "~";
-        return mark + Text.ratio(losses.leastEven().maxOverMean().toDouble()) + part(losses);
+        return mark + Wording.ratio(losses.leastEven().maxOverMean().toDouble()) + part(losses);
     }
 
     /** Marks figures for which not every node was tried. */
@@ -139,11 +140,11 @@ final class CompareText {
         panels.panel()
                 .column(">JOIN", join(moves -> percent(moves.moved(), moves.method())))
                 .column(">×IDEAL", join(moves -> ratio(moves.overIdeal())))
-                .column(">NEEDLESS", join(moves -> Text.percent(moves.needless())))
+                .column(">NEEDLESS", join(moves -> Wording.percent(moves.needless())))
                 .column(">ARCS", join(CompareText::arcs))
-                .column(">DONORS", join(moves -> Text.count(moves.partners())));
+                .column(">DONORS", join(moves -> Wording.count(moves.partners())));
         if (report.keys() != null) {
-            panels.column(">KEYS", counted(c -> c.joined() == null ? NONE : Text.count(c.joined())));
+            panels.column(">KEYS", counted(c -> c.joined() == null ? NONE : Wording.count(c.joined())));
         }
     }
 
@@ -153,7 +154,7 @@ final class CompareText {
     }
 
     private static String percent(Share share, Method method) {
-        return (method == Method.EXACT ? "" : "~") + Text.percent(share);
+        return (method == Method.EXACT ? "" : "~") + Wording.percent(share);
     }
 
     private static String ratio(double ratio) {
@@ -161,7 +162,7 @@ final class CompareText {
     }
 
     private static String arcs(NodeMovement moves) {
-        return moves.arcs() == null ? NONE : Text.count(moves.arcs());
+        return moves.arcs() == null ? NONE : Wording.count(moves.arcs());
     }
 
     private void leave(Panels<Line> panels) {
@@ -169,16 +170,16 @@ final class CompareText {
         if (report.comparison().scenario().leaver().isEmpty()) {
             panels.column(
                     ">LARGEST",
-                    leave(leaves -> Text.percent(leaves.largest().moves().moved()) + part(leaves)));
+                    leave(leaves -> Wording.percent(leaves.largest().moves().moved()) + part(leaves)));
         } else {
             panels.column(
                     ">×IDEAL", leave(leaves -> ratio(leaves.largest().moves().overIdeal())));
         }
-        panels.column(">NEEDLESS", leave(leaves -> Text.percent(leaves.meanNeedless()) + part(leaves)))
+        panels.column(">NEEDLESS", leave(leaves -> Wording.percent(leaves.meanNeedless()) + part(leaves)))
                 .column(">ARCS", leave(leaves -> arcs(leaves.largest().moves())))
                 .column(
                         ">HEIRS",
-                        leave(leaves -> Text.count(leaves.largest().moves().partners())));
+                        leave(leaves -> Wording.count(leaves.largest().moves().partners())));
     }
 
     private static Function<Line, String> leave(Function<Leaves, String> figure) {
@@ -226,6 +227,6 @@ final class CompareText {
     }
 
     private void limit(int width, String name, String text) {
-        line("  " + name + " ".repeat(width - name.length()) + "  " + Text.plain(text));
+        line("  " + name + " ".repeat(width - name.length()) + "  " + Wording.plain(text));
     }
 }

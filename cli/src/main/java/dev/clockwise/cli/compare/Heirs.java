@@ -7,30 +7,29 @@ import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.KeyMeasure;
+import dev.clockwise.placement.Slots;
 import dev.clockwise.placement.Spans;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
- * Who takes over what from each node that is lost, for placements in which the next of a key's list takes it and
- * nothing else moves: one pass over the cells in place of a rebuilding for each node.
- *
- * <p>Zones are left out, for they order the copies of a key but decide no owner. O(cells × a list of two), 100 bytes
- * for each pair of a node and an heir.
+ * Finds who takes the keys of each lost node, in one pass over the arcs or slots. The heir is the second node of a key's
+ * preference list. Zones are ignored, because they order copies but decide no owner.
  */
 final class Heirs {
 
     /** What of a lost node falls to one heir. */
-    private static final class Estate {
+    private static final class Part {
         private final int heir;
         private final KeyMeasure.Tally tally;
         private long arcs;
 
-        Estate(int heir, KeyMeasure.Tally tally) {
+        Part(int heir, KeyMeasure.Tally tally) {
             this.heir = heir;
             this.tally = tally;
         }
@@ -38,43 +37,40 @@ final class Heirs {
 
     private final Spans spans;
     private final List<Balance.NodeShare> nodes = new ArrayList<>();
-    private final List<Map<Integer, Estate>> estates = new ArrayList<>();
-    /** Share over weight. */
-    private final List<Share> loads = new ArrayList<>();
-    /** The numbers of the nodes, the most loaded first. */
-    private final List<Integer> mostLoaded;
+    private final List<Map<Integer, Part>> parts = new ArrayList<>();
+    private final Function<Node, Share> size;
+    private final List<Balance.NodeShare> fullestFirst;
 
-    private final Share weights;
-
-    private Heirs(Placement placement, Spans spans) {
-        this.spans = spans;
-        Share sum = Share.ZERO;
+    Heirs(Placement placement, Function<Node, Share> size) {
+        this.spans = (Spans) withoutZones(placement).ownership();
+        this.size = size;
         for (Balance.NodeShare each : Balance.of(placement).nodes()) {
             if (each.node().isActive()) {
                 nodes.add(each);
-                estates.add(new HashMap<>());
-                loads.add(each.share().over(weight(each.node())));
-                sum = sum.plus(weight(each.node()));
+                parts.add(new HashMap<>());
             }
         }
-        weights = sum;
-        TreeSet<Integer> order = new TreeSet<>(
-                Comparator.<Integer, Share>comparing(loads::get).reversed().thenComparing(i -> i));
-        for (int i = 0; i < nodes.size(); i++) {
-            order.add(i);
-        }
-        mostLoaded = List.copyOf(order);
+        fullestFirst = new ArrayList<>(nodes);
+        fullestFirst.sort(
+                Comparator.comparing(each -> each.share().over(size.apply(each.node())), Comparator.reverseOrder()));
         divide(KeyMeasure.of(placement.keyHash()));
     }
 
-    /** The loss of each active node of a placement in spans; two nodes or more. */
+    /** Whether one pass is right for this placement, and takes seconds at most. A slot ranks every node. */
+    static boolean knows(Placement placement) {
+        return Candidates.isMinimal(placement.topology().rule())
+                && placement.ownership() instanceof Spans spans
+                && (!(spans instanceof Slots) || (long) spans.cells() * spans.nodes().size() <= 1L << 27);
+    }
+
+    /** What the loss of each active node moves. There must be at least two. */
     static List<Leave> of(Placement placement) {
-        Heirs heirs = new Heirs(placement, (Spans) withoutZones(placement).ownership());
-        List<Leave> leaves = new ArrayList<>();
-        for (int number = 0; number < heirs.nodes.size(); number++) {
-            leaves.add(heirs.leave(number));
-        }
-        return leaves;
+        Heirs heirs = new Heirs(placement, node -> Share.of(node.scaledWeight(), 1));
+        return IntStream.range(0, heirs.nodes.size()).mapToObj(heirs::leave).toList();
+    }
+
+    List<Loss> losses() {
+        return IntStream.range(0, nodes.size()).mapToObj(this::loss).toList();
     }
 
     private static Placement withoutZones(Placement placement) {
@@ -87,10 +83,6 @@ final class Heirs {
         return Placement.of(Topology.of(topology.rule(), nodes));
     }
 
-    private static Share weight(Node node) {
-        return Share.of(node.scaledWeight(), 1);
-    }
-
     private void divide(KeyMeasure measure) {
         Map<String, Integer> numbers = new HashMap<>();
         spans.nodes().forEach(node -> numbers.put(node.id(), numbers.size()));
@@ -100,9 +92,9 @@ final class Heirs {
         for (int cell = 0; cell <= last; cell++) {
             int owner = spans.ownerNumber(cell);
             int heir = heir(cell, numbers);
-            Estate estate = estates.get(owner).computeIfAbsent(heir, number -> new Estate(number, measure.tally()));
-            estate.tally.add(spans.startHigh(cell), spans.startLow(cell), spans.endHigh(cell), spans.endLow(cell));
-            estate.arcs += owner == ownerBefore && heir == heirBefore ? 0 : 1;
+            Part part = parts.get(owner).computeIfAbsent(heir, number -> new Part(number, measure.tally()));
+            part.tally.add(spans.startHigh(cell), spans.startLow(cell), spans.endHigh(cell), spans.endLow(cell));
+            part.arcs += owner == ownerBefore && heir == heirBefore ? 0 : 1;
             ownerBefore = owner;
             heirBefore = heir;
         }
@@ -112,24 +104,25 @@ final class Heirs {
         return numbers.getOrDefault(spans.owners(cell, 2).get(1).id(), -1);
     }
 
+    /** After a loss, the fullest node is an heir, or the one that was fullest before. */
+    private Loss loss(int lost) {
+        List<Balance.NodeShare> after = new ArrayList<>(fullestFirst.subList(0, 2));
+        after.remove(nodes.get(lost));
+        for (Part part : parts.get(lost).values()) {
+            Balance.NodeShare heir = nodes.get(part.heir);
+            after.add(new Balance.NodeShare(heir.node(), heir.share().plus(part.tally.share()), heir.ideal()));
+        }
+        return Loss.of(nodes.get(lost).node(), after, size);
+    }
+
     private Leave leave(int lost) {
         Balance.NodeShare leaver = nodes.get(lost);
-        long arcs = 0;
-        Share load = loads.get(mostLoaded.get(mostLoaded.get(0) == lost ? 1 : 0));
-        for (Estate estate : estates.get(lost).values()) {
-            arcs += estate.arcs;
-            Balance.NodeShare heir = nodes.get(estate.heir);
-            Share grown = heir.share().plus(estate.tally.share()).over(weight(heir.node()));
-            load = grown.compareTo(load) > 0 ? grown : load;
-        }
-        Share rest = weights.minusOrZero(weight(leaver.node()));
-        NodeMovement moves = new NodeMovement(
-                leaver.share(),
-                leaver.ideal(),
-                Share.ZERO,
-                arcs,
-                estates.get(lost).size(),
-                Method.EXACT);
-        return new Leave(leaver.node(), moves, load.times(rest));
+        Map<Integer, Part> heirs = parts.get(lost);
+        long arcs = heirs.values().stream().mapToLong(part -> part.arcs).sum();
+        Share weight = size.apply(leaver.node());
+        Share otherWeights = weight.over(leaver.ideal()).minusOrZero(weight);
+        NodeMovement moves =
+                new NodeMovement(leaver.share(), leaver.ideal(), Share.ZERO, arcs, heirs.size(), Method.EXACT);
+        return new Leave(leaver.node(), moves, loss(lost).load().times(otherWeights));
     }
 }

@@ -27,7 +27,7 @@ class AddressCheckTest {
     }
 
     private static List<Finding> of(PlacementRule rule, Node... nodes) {
-        return Subjects.of(Placement.of(Topology.of(rule, nodes))).findings(CHECK);
+        return Inputs.of(Placement.of(Topology.of(rule, nodes))).findings(CHECK);
     }
 
     @ParameterizedTest
@@ -47,13 +47,12 @@ class AddressCheckTest {
         assertThat(finding.name()).isEqualTo(FindingName.ADDRESSES_NOT_HASHED);
         assertThat(finding.figure()).isBetween(0.4, 0.9);
         assertThat(finding.found())
-                .startsWith(name + " hashes the id of 3 nodes, of \"c1\" not its address \"10.0.0.1:11211\": were the"
-                        + " addresses hashed, ")
-                .matches(".* % of keys would have another owner \\((exact|counted)\\)");
+                .startsWith(name + " hashes the id of 3 nodes: if clients hash the address, ")
+                .matches(".* % of keys have another owner \\((exact|counted)\\)");
         assertThat(finding.remedy())
                 .isEqualTo(
-                        "set server: \"10.0.0.1:11211\" where clients hash addresses, and so for the others; accept it"
-                                + " where they hash the ids");
+                        "set server: \"10.0.0.1:11211\" on node \"c1\", and likewise on the others; accept it"
+                                + " if clients hash the ids");
     }
 
     @Test
@@ -84,7 +83,7 @@ class AddressCheckTest {
     void aSchemeIsNoPartOfTheServer() {
         Node node = Node.of("c1").withAddress("redis://10.0.0.1:6379");
         assertThat(of(dialect("libmemcached-ketama"), node, server(TWO)).get(0).remedy())
-                .startsWith("set server: \"10.0.0.1:6379\" where");
+                .startsWith("set server: \"10.0.0.1:6379\" on node");
     }
 
     private static Node server(Node node) {

@@ -35,25 +35,25 @@ class CopiesCheckTest {
             """)
     void copiesAgainstNodesAndZones(int replicas, String nodes, String names) {
         String[] spelled = nodes.replaceAll("@(\\w)=0", "=0@$1").split(" ", -1);
-        assertThat(Subjects.of(RingRule.NATIVE, spelled).replicas(replicas).names(CHECK))
+        assertThat(Inputs.of(RingRule.NATIVE, spelled).replicas(replicas).names(CHECK))
                 .hasToString(names);
     }
 
     @Test
     void figuresAreCopiesNodesAndZones() {
-        Subjects one = Subjects.of(RingRule.NATIVE, "a", "b=3");
+        Inputs one = Inputs.of(RingRule.NATIVE, "a", "b=3");
         Finding oneCopy = one.findings(CHECK).get(0);
         assertThat(oneCopy.figure()).isEqualTo(1);
         assertThat(oneCopy.found())
                 .contains("up to "
-                        + one.subject().balance().nodes().get(1).share().toPercent(1));
-        Finding zones = Subjects.of(RingRule.NATIVE, "a@x", "b@y", "c@y", "d@y")
+                        + one.input().balance().nodes().get(1).share().toPercent(1));
+        Finding zones = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c@y", "d@y")
                 .replicas(4)
                 .findings(CHECK)
                 .get(0);
         assertThat(zones.figure()).isEqualTo(2);
         assertThat(zones.found()).isEqualTo("4 copies of each key over 2 zones: losing a zone loses up to 3 of them");
-        Finding nodes = Subjects.of(RingRule.NATIVE, "a@x", "b@y", "c=0@z")
+        Finding nodes = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c=0@z")
                 .replicas(3)
                 .findings(CHECK)
                 .get(0);
@@ -71,8 +71,8 @@ class CopiesCheckTest {
             6, a@x b@x c@x d@x e@y f g,       6, 3
             """)
     void aZoneHoldsAsManyCopiesAsIsSaid(int replicas, String nodes, int placed, int most) {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, nodes.split(" ", -1)).replicas(replicas);
-        Finding zones = subjects.findings(CHECK).get(0);
+        Inputs inputs = Inputs.of(RingRule.NATIVE, nodes.split(" ", -1)).replicas(replicas);
+        Finding zones = inputs.findings(CHECK).get(0);
         assertThat(zones.name()).isEqualTo(FindingName.COPIES_OVER_ZONES);
         assertThat(zones.found())
                 .startsWith(placed + " copies of each key over ")
@@ -80,7 +80,7 @@ class CopiesCheckTest {
         long found = 0;
         for (int key = 0; key < 200; key++) {
             Map<String, Long> zoned = new HashMap<>();
-            for (Node node : subjects.subject().placement().owners("key:" + key, replicas)) {
+            for (Node node : inputs.input().placement().owners("key:" + key, replicas)) {
                 zoned.merge(Objects.requireNonNullElse(node.zone(), node.id()), 1L, Long::sum);
             }
             found = Math.max(found, Collections.max(zoned.values()));
@@ -96,10 +96,16 @@ class CopiesCheckTest {
     }
 
     private static String remedy(int replicas, String... nodes) {
-        return Subjects.of(RingRule.NATIVE, nodes).replicas(replicas).findings(CHECK).stream()
+        return Inputs.of(RingRule.NATIVE, nodes).replicas(replicas).findings(CHECK).stream()
                 .filter(finding -> finding.name() == FindingName.COPIES_OVER_NODES)
                 .findFirst()
                 .orElseThrow()
                 .remedy();
+    }
+
+    @Test
+    void theAdviceToKeepCopiesSaysThatUpMakesNone() {
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b").findings(CHECK).get(0).remedy())
+                .contains("replicas: 2", "clockwise up does not make copies yet");
     }
 }

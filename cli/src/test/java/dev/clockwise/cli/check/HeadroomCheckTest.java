@@ -17,27 +17,27 @@ class HeadroomCheckTest {
     /** The node whose loss is worst is not always the largest: each is lost in turn. */
     @Test
     void theFullestNodeAfterTheWorstLoss() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, "a=3", "b", "c", "d=2").utilization("0.8");
-        Finding finding = subjects.findings(CHECK).get(0);
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a=3", "b", "c", "d=2").utilization("0.8");
+        Finding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NO_HEADROOM);
         double fullest = 0;
         for (String lost : List.of("a", "b", "c", "d")) {
-            fullest = Math.max(fullest, fullest(subjects.subject(), lost, 0.8));
+            fullest = Math.max(fullest, fullest(inputs.input(), lost, 0.8));
         }
         assertThat(finding.figure()).isCloseTo(fullest, within(1e-12));
         assertThat(finding.found())
                 .startsWith("when \"a\" fails, node \"")
-                .endsWith(", the worst of 4 losses, all tried");
+                .endsWith("; 4 of 4 losses were tried");
         assertThat(finding.limit()).isEqualTo("100 %, with nodes 80 % full now (--utilization)");
     }
 
-    private static double fullest(Subject subject, String lost, double used) {
-        double sum = subject.active().stream()
+    private static double fullest(CheckInput input, String lost, double used) {
+        double sum = input.active().stream()
                 .mapToDouble(each -> each.node().weight().doubleValue())
                 .sum();
         double fullest = 0;
         for (Balance.NodeShare each :
-                Balance.of(subject.placement().minus(lost)).nodes()) {
+                Balance.of(input.placement().minus(lost)).nodes()) {
             double capacity = each.node().weight().doubleValue() / sum;
             fullest = Math.max(fullest, used * each.share().toDouble() / capacity);
         }
@@ -51,95 +51,90 @@ class HeadroomCheckTest {
     @Test
     void aLossOfASmallNodeCanBeTheWorst() {
         String[] stores = {"store-a1", "store-a2", "store-b1", "store-b2", "store-c1", "store-c2"};
-        Subjects subjects = Subjects.of(RingRule.NATIVE, stores).utilization("0.73");
-        Finding finding = subjects.findings(CHECK).get(0);
-        assertThat(finding.found()).startsWith("when \"store-c2\" fails, node ").contains(" is 104 % full (exact)");
+        Inputs inputs = Inputs.of(RingRule.NATIVE, stores).utilization("0.73");
+        Finding finding = inputs.findings(CHECK).get(0);
+        assertThat(finding.found()).startsWith("when \"store-c2\" fails, node ").contains(" is 104.2 % full (exact)");
         for (String store : stores) {
-            assertThat(fullest(subjects.subject(), store, 0.73))
+            assertThat(fullest(inputs.input(), store, 0.73))
                     .isLessThanOrEqualTo(Objects.requireNonNull(finding.figure()) + 1e-12);
         }
-        assertThat(subjects.subject().fullest().node().id()).isNotEqualTo("store-c2");
+        assertThat(inputs.input().fullest().node().id()).isNotEqualTo("store-c2");
     }
 
-    /** Of many nodes 64 are tried, and the worst is among them. */
     @Test
     void ofManyNodesTheWorstLossesAreFound() {
-        Subjects subjects = Subjects.of(RingRule.ofPoints(3), Subjects.ids("n", 120));
-        Finding finding = subjects.findings(CHECK).get(0);
-        assertThat(finding.found()).endsWith(", the worst of 64 losses tried, of 120");
+        Inputs inputs = Inputs.of(RingRule.ofPoints(3), Inputs.ids("n", 120));
+        Finding finding = inputs.findings(CHECK).get(0);
+        assertThat(finding.found()).endsWith("; 120 of 120 losses were tried");
         double fullest = 0;
-        for (String id : Subjects.ids("n", 120)) {
-            fullest = Math.max(fullest, fullest(subjects.subject(), id, 0.7));
+        for (String id : Inputs.ids("n", 120)) {
+            fullest = Math.max(fullest, fullest(inputs.input(), id, 0.7));
         }
         assertThat(finding.figure()).isCloseTo(fullest, within(1e-9));
     }
 
     @Test
-    void fewerAreTriedWhereAPlacementIsLarge() {
-        RingRule large = RingRule.ofPoints(8000);
-        Finding finding = Subjects.of(large, Subjects.ids("n", 100))
-                .utilization("1")
-                .findings(CHECK)
-                .get(0);
-        assertThat(finding.found()).endsWith(", the worst of 8 losses tried, of 100");
+    void aSampleOfLossesHasTheLargestNode() {
+        String[] nodes = Inputs.ids("n", 40);
+        nodes[20] += "=30";
+        assertThat(Inputs.of(RendezvousRule.NATIVE, nodes).findings(CHECK).get(0).found())
+                .startsWith("when \"n21\" fails")
+                .endsWith("; 8 of 40 losses were tried");
     }
 
     /** Keys that divide evenly are no remedy where even they do not fit. */
     @Test
     void evenKeysAreARemedyOnlyWhereTheyDo() {
         Finding three =
-                Subjects.of(RingRule.NATIVE, "a", "b", "c").findings(CHECK).get(0);
-        assertThat(three.remedy()).isEqualTo("run them at most 64 % full, or add nodes");
-        Finding six = Subjects.of(RingRule.ofPoints(4), Subjects.ids("n", 6))
+                Inputs.of(RingRule.NATIVE, "a", "b", "c").findings(CHECK).get(0);
+        assertThat(three.remedy()).isEqualTo("run the nodes at most 64 % full, or add nodes");
+        Finding six = Inputs.of(RingRule.ofPoints(4), Inputs.ids("n", 6))
                 .findings(CHECK)
                 .get(0);
         assertThat(six.remedy())
-                .endsWith(", add nodes, or divide the keys more evenly: were they perfectly even, it would be 84 %");
+                .endsWith(", or add nodes, or divide the keys more evenly");
     }
 
     /** What the remedy says does, and a per cent more would not. */
     @Test
     void theRemedyNamesTheUtilizationThatWouldDo() {
-        Subjects subjects = Subjects.of(RendezvousRule.NATIVE, "a", "b", "c").utilization("0.7");
-        Finding finding = subjects.findings(CHECK).get(0);
+        Inputs inputs = Inputs.of(RendezvousRule.NATIVE, "a", "b", "c").utilization("0.7");
+        Finding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.figure()).isCloseTo(1.05, within(1e-9));
-        assertThat(finding.remedy()).startsWith("run them at most 66 % full");
-        assertThat(subjects.utilization("0.66").names(CHECK)).isEmpty();
-        assertThat(subjects.utilization("0.67").names(CHECK)).containsExactly(FindingName.NO_HEADROOM);
+        assertThat(finding.remedy()).startsWith("run the nodes at most 66 % full");
+        assertThat(inputs.utilization("0.66").names(CHECK)).isEmpty();
+        assertThat(inputs.utilization("0.67").names(CHECK)).containsExactly(FindingName.NO_HEADROOM);
     }
 
     @Test
     void theOnlyNodeHasNoHeir() {
         Finding finding =
-                Subjects.of(RingRule.NATIVE, "a", "b=0").findings(CHECK).get(0);
+                Inputs.of(RingRule.NATIVE, "a", "b=0").findings(CHECK).get(0);
         assertThat(finding.figure()).isNull();
         assertThat(finding.found()).contains("\"a\" is the only active node");
-        assertThat(Subjects.of(RingRule.NATIVE, "a=0").names(CHECK)).isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, "a=0").names(CHECK)).isEmpty();
     }
 
     /** Of two nodes that take 1 and 2, the loss of the second is the worse: all load on what can take a third of it. */
     @Test
     void whereSizesAreKnownTheStrongestIsLostToo() {
         for (String[] ids : new String[][] {{"a", "b"}, {"x", "node-2"}, {"10.0.0.1:80", "node-2"}}) {
-            Subjects subjects =
-                    Subjects.of(RingRule.NATIVE, ids).sizes(ids[1] + "=2").utilization("0.7");
-            Finding finding = subjects.findings(CHECK).get(0);
+            Inputs inputs =
+                    Inputs.of(RingRule.NATIVE, ids).sizes(ids[1] + "=2").utilization("0.7");
+            Finding finding = inputs.findings(CHECK).get(0);
             assertThat(finding.figure()).isCloseTo(2.1, within(1e-12));
             assertThat(finding.found()).startsWith("when \"" + ids[1] + "\" fails, node \"" + ids[0] + "\"");
-            assertThat(finding.remedy()).startsWith("run them at most 33 % full");
+            assertThat(finding.remedy()).startsWith("run the nodes at most 33 % full");
         }
     }
 
     @Test
-    void aLoadBeyondMeasureIsNoPercentage() {
-        Finding finding = Subjects.of(RendezvousRule.NATIVE, "a=0.000000001", "b=1000000000")
+    void noUtilizationHelpsATinyHeir() {
+        Finding finding = Inputs.of(RendezvousRule.NATIVE, "a=0.000000001", "b=1000000000")
                 .utilization("0.7")
                 .findings(CHECK)
                 .get(0);
-        assertThat(finding.found())
-                .isEqualTo(
-                        "when \"b\" fails, node \"a\" is more than 100 times as full as it can be (expected), the worst"
-                                + " of 2 losses, all tried");
+        assertThat(finding.figure()).isCloseTo(7e17, within(1e6));
         assertThat(finding.remedy()).isEqualTo("add nodes as large as \"b\"");
     }
 }

@@ -38,7 +38,7 @@ class IdCheckTest {
                 "[::1]"
             })
     void addressesAreFound(String id) {
-        assertThat(Subjects.of(RingRule.NATIVE, id, "b").names(CHECK)).containsExactly(FindingName.IDS_LIKE_ADDRESSES);
+        assertThat(Inputs.of(RingRule.NATIVE, id, "b").names(CHECK)).containsExactly(FindingName.IDS_LIKE_ADDRESSES);
     }
 
     @ParameterizedTest
@@ -57,15 +57,15 @@ class IdCheckTest {
                 "rack 3: cache 4"
             })
     void namesAreFine(String id) {
-        assertThat(Subjects.of(RingRule.NATIVE, id, "b").names(CHECK)).isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, id, "b").names(CHECK)).isEmpty();
     }
 
     @Test
     void anIdThatIsTheAddressIsOne() {
         Node node = Node.of("cache").withAddress("cache");
         Placement placement = Placement.ring(node, Node.of("b"));
-        assertThat(Subjects.of(placement).names(CHECK)).containsExactly(FindingName.IDS_LIKE_ADDRESSES);
-        assertThat(Subjects.of(Placement.ring(node.withAddress("redis://cache:1234"), Node.of("b")))
+        assertThat(Inputs.of(placement).names(CHECK)).containsExactly(FindingName.IDS_LIKE_ADDRESSES);
+        assertThat(Inputs.of(Placement.ring(node.withAddress("redis://cache:1234"), Node.of("b")))
                         .names(CHECK))
                 .isEmpty();
     }
@@ -77,10 +77,10 @@ class IdCheckTest {
         for (int i = 0; i < 8; i++) {
             ids[i] = "10.0.0." + (i + 1) + ":11211";
         }
-        Subjects subjects = Subjects.of(RingRule.NATIVE, ids);
-        Finding finding = subjects.findings(CHECK).get(0);
-        Placement before = subjects.subject().placement();
-        String old = subjects.subject().active().stream()
+        Inputs inputs = Inputs.of(RingRule.NATIVE, ids);
+        Finding finding = inputs.findings(CHECK).get(0);
+        Placement before = inputs.input().placement();
+        String old = inputs.input().active().stream()
                 .max(Comparator.comparing(Balance.NodeShare::share))
                 .orElseThrow()
                 .node()
@@ -93,12 +93,12 @@ class IdCheckTest {
         assertThat(stays).isGreaterThan(0);
         assertThat(finding.figure()).isCloseTo(movement.moved().toDouble() - stays, within(1e-12));
         assertThat(finding.figure()).isBetween(0.2, 0.3);
-        assertThat(finding.found()).startsWith("8 ids look like an address: were \"" + old + "\" to get another, ");
+        assertThat(finding.found()).startsWith("8 ids look like an address: if \"" + old + "\" gets a new one, ");
     }
 
     @Test
     void expectedWhereOnlyOddsAreKnown() {
-        Finding finding = Subjects.of(RendezvousRule.NATIVE, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4")
+        Finding finding = Inputs.of(RendezvousRule.NATIVE, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4")
                 .findings(CHECK)
                 .get(0);
         // One of five draws is the old id's, one the new id's: the best of all in 2 of 5 keys, and both the best in 1
@@ -109,10 +109,10 @@ class IdCheckTest {
 
     @Test
     void idsThatOnlyCountAreFound() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, Subjects.ids("", 12));
-        Finding finding = subjects.findings(CHECK).get(0);
+        Inputs inputs = Inputs.of(RingRule.NATIVE, Inputs.ids("", 12));
+        Finding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.IDS_LIKE_POSITIONS);
-        Placement before = subjects.subject().placement();
+        Placement before = inputs.input().placement();
         Placement after = Placement.of(before.topology().minus("12"));
         double stays = Movement.between(before, after).flows().stream()
                 .filter(flow -> flow.from().id().equals("12") && flow.to().id().equals("11"))
@@ -120,13 +120,13 @@ class IdCheckTest {
                 .mapToDouble(share -> share.toDouble())
                 .sum();
         assertThat(finding.figure()).isCloseTo(1 - stays, within(1e-12));
-        assertThat(finding.found()).startsWith("ids only count from 1 to 12: were node \"1\" to leave");
+        assertThat(finding.found()).startsWith("ids only count from 1 to 12: if node \"1\" leaves");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0 1 3", "2 3 4", "17 4211", "0 1 2a", "node-0 node-1 node-2", "00 01 02", "0"})
     void idsThatAreNoPlacesInAList(String ids) {
-        assertThat(Subjects.of(RingRule.NATIVE, ids.split(" ", -1)).names(CHECK))
+        assertThat(Inputs.of(RingRule.NATIVE, ids.split(" ", -1)).names(CHECK))
                 .isEmpty();
     }
 
@@ -135,7 +135,7 @@ class IdCheckTest {
         List<Node> nodes = List.of(
                 Node.of("10.0.0.1").withPoints(List.of(Position.of(1))),
                 Node.of("10.0.0.2").withPoints(List.of(Position.of(1L << 63))));
-        assertThat(Subjects.of(Placement.of(Topology.of(RingRule.TOKENS, nodes)))
+        assertThat(Inputs.of(Placement.of(Topology.of(RingRule.TOKENS, nodes)))
                         .names(CHECK))
                 .isEmpty();
     }

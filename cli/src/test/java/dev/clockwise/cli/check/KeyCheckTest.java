@@ -38,7 +38,7 @@ class KeyCheckTest {
 
     @Test
     void withoutKeysItSaysHowToMeasure() {
-        Finding finding = Subjects.of(RingRule.NATIVE, "a", "b").findings(CHECK).get(0);
+        Finding finding = Inputs.of(RingRule.NATIVE, "a", "b").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NO_HOT_KEY_STRATEGY);
         assertThat(finding.figure()).isNull();
         assertThat(finding.remedy()).startsWith("run clockwise check -t t.yaml --keys FILE");
@@ -47,16 +47,16 @@ class KeyCheckTest {
     @Test
     void aHotKeyIsWeighedAgainstItsNode() {
         // 1,000 of 10,000 accesses: 10 %, where a node of four should take 25 %
-        Subjects subjects = Subjects.of(SlotsRule.NATIVE, "a", "b", "c", "d").accesses(keys(9000, "hot", 1000));
-        Finding finding = subjects.findings(CHECK).get(0);
+        Inputs inputs = Inputs.of(SlotsRule.NATIVE, "a", "b", "c", "d").accesses(keys(9000, "hot", 1000));
+        Finding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.HOT_KEY);
         assertThat(finding.figure()).isCloseTo(0.4, within(1e-12));
-        String owner = subjects.subject().placement().owner("hot").id();
+        String owner = inputs.input().placement().owner("hot").id();
         assertThat(finding.found())
                 .isEqualTo("one key takes 10.0 % of accesses, 0.400 of what its node \"" + owner
                         + "\" should take in all (25.0 %)");
-        assertThat(subjects.wanted("1.5").names(CHECK)).isEmpty();
-        assertThat(Subjects.of(SlotsRule.NATIVE, "a", "b", "c", "d")
+        assertThat(inputs.wanted("1.5").names(CHECK)).isEmpty();
+        assertThat(Inputs.of(SlotsRule.NATIVE, "a", "b", "c", "d")
                         .accesses(keys(9500, "cool", 500))
                         .names(CHECK))
                 .isEmpty();
@@ -64,12 +64,12 @@ class KeyCheckTest {
 
     @Test
     void oneCopyIsNotReadFromAll() {
-        Subjects one = Subjects.of(SlotsRule.NATIVE, "a", "b").accesses(keys(90, "hot", 100));
+        Inputs one = Inputs.of(SlotsRule.NATIVE, "a", "b").accesses(keys(90, "hot", 100));
         assertThat(one.findings(CHECK).get(0).remedy())
                 .isEqualTo(
                         "keep the key in a near cache of the clients, or divide it into sub-keys; weights and points do"
                                 + " not help");
-        Subjects two = Subjects.of(SlotsRule.NATIVE, "a", "b").replicas(2).accesses(keys(90, "hot", 100));
+        Inputs two = Inputs.of(SlotsRule.NATIVE, "a", "b").replicas(2).accesses(keys(90, "hot", 100));
         assertThat(two.findings(CHECK).get(0).remedy()).contains(", read it from all copies, or divide it");
     }
 
@@ -82,15 +82,15 @@ class KeyCheckTest {
         }
         List<Node> masters =
                 List.of(master("redis-1", 0, 5461), master("redis-2", 5461, 10_923), master("redis-3", 10_923, 16_384));
-        Subjects subjects = Subjects.of(Placement.of(Topology.of(SlotTableRule.REDIS_CLUSTER, masters)))
+        Inputs inputs = Inputs.of(Placement.of(Topology.of(SlotTableRule.REDIS_CLUSTER, masters)))
                 .accesses(accesses);
-        List<Finding> findings = subjects.findings(CHECK);
+        List<Finding> findings = inputs.findings(CHECK);
         assertThat(findings).extracting(Finding::name).containsExactly(FindingName.HOT_KEY);
         assertThat(findings.get(0).figure()).isCloseTo(1, within(0.001));
         assertThat(findings.get(0).found())
                 .startsWith("the keys of one hash tag take 33.3 % of accesses, 1.000 of what their node \"redis-");
         assertThat(findings.get(0).remedy()).contains("or divide them among several hash tags");
-        KeyReport report = Objects.requireNonNull(subjects.subject().keys());
+        KeyReport report = Objects.requireNonNull(inputs.input().keys());
         assertThat(report.distinct()).isCloseTo(30_000, within(500L));
         assertThat(report.distinctParts()).isEqualTo(3);
         assertThat(report.chance()).isCloseTo(3, within(0.001));
@@ -108,7 +108,7 @@ class KeyCheckTest {
     void aHotKeyIsOneWithHashTagsToo() {
         RingRule tagged = RingRule.NATIVE.withTag(HashTag.BRACES);
         for (String hot : List.of("hot", "{hot}:1")) {
-            Finding finding = Subjects.of(tagged, "a", "b")
+            Finding finding = Inputs.of(tagged, "a", "b")
                     .accesses(keys(90, hot, 100))
                     .findings(CHECK)
                     .get(0);
@@ -119,16 +119,14 @@ class KeyCheckTest {
     /** A file with one key: it is all its node should take six times over, and the figures say so. */
     @Test
     void aSingleKeyIsItsOwnCause() {
-        Subjects subjects =
-                Subjects.of(RingRule.NATIVE, "a", "b", "c", "d", "e", "f").accesses(List.of("only"));
-        KeyReport report = Objects.requireNonNull(subjects.subject().keys());
+        Inputs inputs =
+                Inputs.of(RingRule.NATIVE, "a", "b", "c", "d", "e", "f").accesses(List.of("only"));
+        KeyReport report = Objects.requireNonNull(inputs.input().keys());
         assertThat(report.verdict())
                 .isEqualTo("keys: one key alone takes 6.000 of what its node should take in all. Accesses have max/mean"
                         + " 6.000; the ring alone gives 1.098, chance alone at most 6.000, both at most 6.000");
-        assertThat(subjects.findings(CHECK).get(1).found())
-                .isEqualTo(
-                        "max/mean 6.000 (counted), where the shares have 1.098 and 1 different key gives at most 6.000"
-                                + " by chance; one key alone takes 6.000 of what its node should take in all");
+        assertThat(inputs.findings(CHECK).get(1).found())
+                .isEqualTo("the accesses have max/mean 6.000, the shares only 1.098");
     }
 
     @Test
@@ -137,10 +135,10 @@ class KeyCheckTest {
         for (int hot = 0; hot < 60; hot++) {
             accesses.addAll(Collections.nCopies(100, "hot-" + hot));
         }
-        Subjects subjects = Subjects.of(SlotsRule.NATIVE, Subjects.ids("n", 10)).accesses(accesses);
-        List<Finding> findings = subjects.findings(CHECK);
+        Inputs inputs = Inputs.of(SlotsRule.NATIVE, Inputs.ids("n", 10)).accesses(accesses);
+        List<Finding> findings = inputs.findings(CHECK);
         assertThat(findings).extracting(Finding::name).containsExactly(FindingName.SKEWED_KEYS);
-        KeyReport report = Objects.requireNonNull(subjects.subject().keys());
+        KeyReport report = Objects.requireNonNull(inputs.input().keys());
         assertThat(findings.get(0).figure())
                 .isEqualTo(report.counted().maxOverMean().toDouble());
         assertThat(report.cause()).isEqualTo(KeyReport.Cause.KEYS);
@@ -151,8 +149,8 @@ class KeyCheckTest {
     void fewKeysAreChance() {
         List<String> accesses = new ArrayList<>();
         keys(40).forEach(key -> accesses.addAll(Collections.nCopies(3, key)));
-        Subjects subjects = Subjects.of(SlotsRule.NATIVE, Subjects.ids("n", 10)).accesses(accesses);
-        List<Finding> findings = subjects.findings(CHECK);
+        Inputs inputs = Inputs.of(SlotsRule.NATIVE, Inputs.ids("n", 10)).accesses(accesses);
+        List<Finding> findings = inputs.findings(CHECK);
         assertThat(findings).extracting(Finding::name).containsExactly(FindingName.SKEWED_KEYS);
         assertThat(findings.get(0).remedy()).startsWith("use more, smaller keys");
     }
@@ -160,9 +158,9 @@ class KeyCheckTest {
     /** Where the shares are uneven, they are what is to be mended first. */
     @Test
     void skewOfTheRingIsNotBlamedOnKeys() {
-        Subjects subjects =
-                Subjects.of(RingRule.ofPoints(2), "a", "b", "c", "d").accesses(keys(20_000));
-        assertThat(subjects.names(CHECK)).isEmpty();
-        assertThat(subjects.names(new EvennessCheck())).containsExactly(FindingName.TOO_FEW_POINTS);
+        Inputs inputs =
+                Inputs.of(RingRule.ofPoints(2), "a", "b", "c", "d").accesses(keys(20_000));
+        assertThat(inputs.names(CHECK)).isEmpty();
+        assertThat(inputs.names(new EvennessCheck())).containsExactly(FindingName.TOO_FEW_POINTS);
     }
 }

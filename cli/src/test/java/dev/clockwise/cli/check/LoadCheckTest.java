@@ -10,7 +10,6 @@ import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
@@ -25,8 +24,8 @@ class LoadCheckTest {
 
     private static final LoadCheck CHECK = new LoadCheck();
 
-    private static List<String> proposed(Subjects subjects) {
-        return LoadProposal.of(subjects.subject()).nodes().stream()
+    private static List<String> proposed(Inputs inputs) {
+        return report(inputs.input()).nodes().stream()
                 .map(each -> each.node().id() + "=" + each.weight().toPlainString())
                 .toList();
     }
@@ -34,7 +33,7 @@ class LoadCheckTest {
     @Test
     void withoutALoadItNamesTheEpoch() {
         Topology topology = Topology.of(Node.of("a"), Node.of("b")).withEpoch(41);
-        Finding finding = Subjects.of(Placement.of(topology)).findings(CHECK).get(0);
+        Finding finding = Inputs.of(Placement.of(topology)).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NO_LOAD_CHECK);
         assertThat(finding.figure()).isEqualTo(41);
         assertThat(finding.found()).contains("epoch 41");
@@ -42,54 +41,49 @@ class LoadCheckTest {
 
     @Test
     void anUnevenLoadIsFound() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, "a=2", "b", "c").load("a=20", "b=20", "c=10");
-        Finding finding = subjects.findings(CHECK).get(0);
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a=2", "b", "c").load("a=20", "b=20", "c=10");
+        Finding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.UNEVEN_LOAD);
         // b takes 40 % where a quarter is asked for
         assertThat(finding.figure()).isCloseTo(1.6, within(1e-12));
         assertThat(finding.found()).startsWith("max/mean 1.600 (measured): node \"b\" takes 40.0 % of the load");
-        assertThat(subjects.load("a=20", "b=11", "c=10").names(CHECK)).isEmpty();
+        assertThat(inputs.load("a=20", "b=11", "c=10").names(CHECK)).isEmpty();
     }
 
-    /** Weight times target over measured: b 1 × 25/40, c 1 × 25/20, a 2 × 50/40; scaled to the sum 4, three digits. */
+    /** Weight times target over measured: b 1 × 25/40, c 1 × 25/20, a 2 × 50/40. */
     @Test
-    void proposedWeightsFollowTheLoadAndKeepTheirSum() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, "a=2", "b", "c", "z=0").load("a=20", "b=20", "c=10");
-        double sum = 2.5 + 0.625 + 1.25;
-        assertThat(proposed(subjects)).containsExactly("a=2.29", "b=0.571", "c=1.14");
-        assertThat(2.5 * 4 / sum).isCloseTo(2.29, within(0.005));
-        assertThat(0.625 * 4 / sum).isCloseTo(0.571, within(0.0005));
-        LoadProposal proposal = LoadProposal.of(subjects.subject());
-        assertThat(proposal.after().node("z")).isPresent();
-        Placement before = subjects.subject().placement();
-        Placement after = before.with(Node.of("a").withWeight("2.29"))
-                .with(Node.of("b").withWeight("0.571"))
-                .with(Node.of("c").withWeight("1.14"));
-        Movement moved = Objects.requireNonNull(proposal.movement(subjects.subject()));
+    void proposedWeightsFollowTheLoad() {
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a=2", "b", "c", "z=0").load("a=20", "b=20", "c=10");
+        assertThat(proposed(inputs)).containsExactly("a=2.5", "b=0.625", "c=1.25");
+        LoadReport proposal = report(inputs.input());
+        Placement before = inputs.input().placement();
+        Placement after = before.with(Node.of("a").withWeight("2.5"))
+                .with(Node.of("b").withWeight("0.625"))
+                .with(Node.of("c").withWeight("1.25"));
+        LoadReport.Proposal moved = Objects.requireNonNull(proposal.proposal());
         assertThat(moved.moved()).isEqualTo(Movement.between(before, after).moved());
     }
 
     /** Known sizes are what load is compared with, so that a second step does not undo the first. */
     @Test
     void sizesAreTheTargetWhereTheyAreKnown() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, "a=0.5", "b=1.5").sizes("a=1", "b=1");
-        assertThat(proposed(subjects.load("a=10", "b=10"))).containsExactly("a=0.5", "b=1.5");
-        assertThat(subjects.names(CHECK)).isEmpty();
-        assertThat(proposed(subjects.load("a=15", "b=10"))).containsExactly("a=0.364", "b=1.64");
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a=0.5", "b=1.5").sizes("a=1", "b=1");
+        assertThat(proposed(inputs.load("a=10", "b=10"))).containsExactly("a=0.5", "b=1.5");
+        assertThat(inputs.names(CHECK)).isEmpty();
+        assertThat(proposed(inputs.load("a=15", "b=10"))).containsExactly("a=0.417", "b=1.88");
     }
 
     @Test
     void withinNoiseNothingIsProposed() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, "a", "b").load("a=104", "b=96");
-        assertThat(LoadProposal.of(subjects.subject()).isChange()).isFalse();
-        assertThat(LoadProposal.of(subjects.load("a=106", "b=94").subject()).isChange())
-                .isTrue();
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b").load("a=104", "b=96");
+        assertThat(report(inputs.input()).proposal()).isNull();
+        assertThat(report(inputs.load("a=106", "b=94").input()).proposal()).isNotNull();
     }
 
     @Test
     void aTinyLoadNeitherDrainsNorPassesTheLimits() {
-        Subjects subjects = Subjects.of(SlotsRule.NATIVE, "a=0.000000001", "b").load("a=1000000", "b=0.000001");
-        for (LoadProposal.NodeLoad each : LoadProposal.of(subjects.subject()).nodes()) {
+        Inputs inputs = Inputs.of(SlotsRule.NATIVE, "a=0.000000001", "b").load("a=1000000", "b=0.000001");
+        for (LoadReport.NodeLoad each : report(inputs.input()).nodes()) {
             assertThat(each.weight()).isPositive().isLessThanOrEqualTo(Node.MAX_WEIGHT);
             assertThat(each.weight().scale()).isLessThanOrEqualTo(Node.MAX_WEIGHT_DECIMALS);
         }
@@ -101,10 +95,10 @@ class LoadCheckTest {
                 RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
-        Subject subject = Subjects.of(Placement.of(Topology.of(given, nodes)))
+        CheckInput input = Inputs.of(Placement.of(Topology.of(given, nodes)))
                 .load("a=2", "b=1")
-                .subject();
-        assertThat(LoadProposal.of(subject).movement(subject)).isNull();
+                .input();
+        assertThat(report(input).proposal()).isNull();
     }
 
     /** Where a planner turns weights into points, what it would move is told. */
@@ -113,11 +107,11 @@ class LoadCheckTest {
         Planner planner = Planner.of(RingRule.TOKENS).orElseThrow();
         List<Node> nodes = List.of(Node.of("a"), Node.of("b"), Node.of("c"));
         Topology before = planner.plan(Topology.of(RingRule.TOKENS, List.of()), Topology.of(RingRule.TOKENS, nodes));
-        Subject subject =
-                Subjects.of(Placement.of(before)).load("a=2", "b=1", "c=1").subject();
-        LoadProposal proposal = LoadProposal.of(subject);
-        Movement moved = Objects.requireNonNull(proposal.movement(subject));
-        Placement after = Placement.of(planner.plan(before, proposal.after()));
+        CheckInput input =
+                Inputs.of(Placement.of(before)).load("a=2", "b=1", "c=1").input();
+        LoadReport proposal = report(input);
+        LoadReport.Proposal moved = Objects.requireNonNull(proposal.proposal());
+        Placement after = Placement.of(planner.plan(before, Topology.of(RingRule.TOKENS, Inputs.node("a=0.667"), Inputs.node("b=1.33"), Inputs.node("c=1.33"))));
         assertThat(moved.moved())
                 .isEqualTo(Movement.between(Placement.of(before), after).moved());
         // a gives up 1/3 − 1/5 of the keys
@@ -126,35 +120,34 @@ class LoadCheckTest {
 
     @Test
     void everyActiveNodeMustBeMeasured() {
-        Subject subject = Subjects.of(RingRule.NATIVE, "a", "b").load("a=2").subject();
-        assertThatThrownBy(() -> LoadProposal.of(subject)).hasMessageContaining("no load of node \"b\"");
-        assertThat(Decimals.share(new BigDecimal("1E+2")).toDouble()).isEqualTo(100);
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b").load("a=2");
+        assertThatThrownBy(inputs::input).hasMessageContaining("no load of node \"b\"");
+        assertThat(CheckInput.share(new BigDecimal("1E+2")).toDouble()).isEqualTo(100);
     }
 
     @Test
     void aWeightChangesFourfoldAtMostInOneStep() {
-        LoadProposal proposal = LoadProposal.of(Subjects.of(RingRule.NATIVE, "a", "b", "c")
-                .load("a=1", "b=1000000", "c=1")
-                .subject());
-        assertThat(proposal.isLimited()).isTrue();
-        // b, which asks for a third, is held at a quarter where a and c, which ask for 333,333 times as much, take the
-        // rest
-        assertThat(proposal.nodes())
-                .extracting(each -> each.weight().toPlainString())
-                .containsExactly("1.38", "0.25", "1.38");
-        assertThat(LoadProposal.of(Subjects.of(RingRule.NATIVE, "a", "b")
-                                .load("a=1", "b=2")
-                                .subject())
-                        .isLimited())
-                .isFalse();
+        assertThat(proposed(Inputs.of(RingRule.NATIVE, "a", "b", "c").load("a=1", "b=1000000", "c=1")))
+                .containsExactly("a=4", "b=0.333", "c=4");
     }
 
-    /** The limit holds for what is proposed, scaled and rounded. */
+    @Test
+    void weightsThatCannotBePlacedAreNotProposed() {
+        Inputs inputs = Inputs.of(RingRule.NATIVE.withMaxPoints(400), "a", "b").load("a=1", "b=9");
+        assertThat(proposed(inputs)).containsExactly("a=1", "b=1");
+        assertThat(remedy(inputs)).endsWith("this placement cannot take the weights that the load asks for");
+    }
+
+    private static LoadReport report(CheckInput input) {
+        return Objects.requireNonNull(input.load());
+    }
+
+    /** The limit holds for what is proposed, after rounding. */
     @Test
     void noWeightPassesTheLimitWhateverTheLoad() {
-        assertThat(proposed(Subjects.of(RingRule.NATIVE, "a", "b").load("a=0.000001", "b=1000000")))
-                .containsExactly("a=1.75", "b=0.25");
-        assertThat(proposed(Subjects.of(SlotsRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
+        assertThat(proposed(Inputs.of(RingRule.NATIVE, "a", "b").load("a=0.000001", "b=1000000")))
+                .containsExactly("a=4", "b=0.5");
+        assertThat(proposed(Inputs.of(SlotsRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
                 .containsExactly("a=0.25", "b=1000000000");
         SplittableRandom random = new SplittableRandom(5);
         for (int round = 0; round < 200; round++) {
@@ -164,9 +157,9 @@ class LoadCheckTest {
                 nodes[i] = "n" + i + "=" + decimal(random, 9);
                 load[i] = "n" + i + "=" + decimal(random, 6);
             }
-            Subject subject =
-                    Subjects.of(RendezvousRule.NATIVE, nodes).load(load).subject();
-            for (LoadProposal.NodeLoad each : LoadProposal.of(subject).nodes()) {
+            CheckInput input =
+                    Inputs.of(RendezvousRule.NATIVE, nodes).load(load).input();
+            for (LoadReport.NodeLoad each : report(input).nodes()) {
                 BigDecimal four = BigDecimal.valueOf(4);
                 assertThat(each.weight())
                         .isLessThanOrEqualTo(each.node().weight().multiply(four));
@@ -182,20 +175,8 @@ class LoadCheckTest {
         return BigDecimal.valueOf(digits, random.nextInt(decimals + 1)).toPlainString();
     }
 
-    /** While weights are not held at the limit their sum stays; held ones leave what they cannot take to the others. */
-    @Test
-    void theSumStaysWhereWeightsAreHeld() {
-        LoadProposal proposal = LoadProposal.of(Subjects.of(RingRule.NATIVE, "a", "b", "c", "d")
-                .load("a=1", "b=100", "c=30", "d=30")
-                .subject());
-        double sum = proposal.nodes().stream()
-                .mapToDouble(each -> each.weight().doubleValue())
-                .sum();
-        assertThat(sum).isCloseTo(4, within(0.02));
-    }
-
-    private static String remedy(Subjects subjects) {
-        return subjects.findings(CHECK).get(0).remedy();
+    private static String remedy(Inputs inputs) {
+        return inputs.findings(CHECK).get(0).remedy();
     }
 
     @Test
@@ -206,27 +187,20 @@ class LoadCheckTest {
                 Node.of("A").withPoints(List.of(Position.of(12))),
                 Node.of("B").withPoints(List.of(Position.of(45))),
                 Node.of("C").withPoints(List.of(Position.of(78))));
-        Subjects subjects = Subjects.of(Placement.of(Topology.of(given, nodes))).load("A=1", "B=2", "C=3");
-        assertThat(remedy(subjects))
+        Inputs inputs = Inputs.of(Placement.of(Topology.of(given, nodes))).load("A=1", "B=2", "C=3");
+        assertThat(remedy(inputs))
                 .isEqualTo(
-                        "give node \"C\" less of the space by other points: weights move nothing here, for the document"
-                                + " says who owns what");
-        assertThat(LoadProposal.of(subjects.subject()).isChange()).isFalse();
-    }
-
-    @Test
-    void whatWeightsMoveBeyondWhatTheyAskForIsTold() {
-        assertThat(remedy(Subjects.of(ModuloRule.NATIVE, "a", "b").load("a=2", "b=1")))
-                .isEqualTo("set the weights that are proposed below: they move 50.0 % of keys, where they ask for"
-                        + " 16.6 %");
+                        "give node \"C\" fewer keys, or raise --balance; the document gives the points, so weights"
+                                + " move nothing");
+        assertThat(report(inputs.input()).proposal()).isNull();
     }
 
     /** Within noise no weights are proposed, so that none are to be set. */
     @Test
     void withinNoiseTheBalanceIsToBeRaised() {
-        Subjects subjects =
-                Subjects.of(RingRule.NATIVE, "a", "b").load("a=102", "b=98").wanted("1.01");
-        assertThat(remedy(subjects)).startsWith("raise the wanted balance to 1.02 or more (--balance): ");
-        assertThat(subjects.wanted("1.02").names(CHECK)).isEmpty();
+        Inputs inputs =
+                Inputs.of(RingRule.NATIVE, "a", "b").load("a=102", "b=98").wanted("1.01");
+        assertThat(remedy(inputs)).endsWith("raise --balance; each node is within 5 % of what it should take");
+        assertThat(inputs.wanted("1.02").names(CHECK)).isEmpty();
     }
 }

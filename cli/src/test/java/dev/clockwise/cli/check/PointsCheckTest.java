@@ -28,32 +28,32 @@ class PointsCheckTest {
 
     @Test
     void aSharedPointNamesItsLoser() {
-        Finding finding = Subjects.of(KETAMA, "10.0.0.225:11211", "10.0.3.105:11211")
+        Finding finding = Inputs.of(KETAMA, "10.0.0.225:11211", "10.0.3.105:11211")
                 .findings(CHECK)
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.COLLIDING_POINTS);
         assertThat(finding.figure()).isEqualTo(1);
         assertThat(finding.found())
-                .isEqualTo("1 point lies where another lies and owns nothing; the loser: \"10.0.3.105:11211\" 1");
-        assertThat(Subjects.of(KETAMA, "10.0.0.1:11211", "10.0.0.2:11211").names(CHECK))
+                .isEqualTo("collisions hide 1 point: 1 of \"10.0.3.105:11211\"");
+        assertThat(Inputs.of(KETAMA, "10.0.0.1:11211", "10.0.0.2:11211").names(CHECK))
                 .isEmpty();
     }
 
     /** A wider hash ends collisions by chance, and not those of labels that two nodes share: a1 is a's and a1's. */
     @Test
     void theRemedyIsAWiderHashOrOtherLabels() {
-        assertThat(Subjects.of(KETAMA, "10.0.0.225:11211", "10.0.3.105:11211")
+        assertThat(Inputs.of(KETAMA, "10.0.0.225:11211", "10.0.3.105:11211")
                         .findings(CHECK)
                         .get(0)
                         .remedy())
-                .startsWith("use 8 bytes or more of the digest and space: 2^64, or fewer points; harmless while few");
+                .startsWith("use hash: xxh3_64 with space: 2^64, or fewer points; a few collisions are harmless");
         RingRule alike =
                 RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64)).withLabel("{id}{i}");
-        assertThat(Subjects.of(alike, "a", "a1").findings(CHECK).get(0).remedy())
-                .startsWith("spell labels so that none is two nodes', as {id}-{i} does");
+        assertThat(Inputs.of(alike, "a", "a1").findings(CHECK).get(0).remedy())
+                .startsWith("use labels that no two nodes share, such as {id}-{i}");
         RingRule apart =
                 RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64)).withLabel("{id}-{i}");
-        assertThat(Subjects.of(apart, "a", "a1").names(CHECK)).isEmpty();
+        assertThat(Inputs.of(apart, "a", "a1").names(CHECK)).isEmpty();
     }
 
     @Test
@@ -62,9 +62,9 @@ class PointsCheckTest {
                 RingRule.TOKENS.withSpace(Space.modulus(100));
         Placement placement = Placement.of(
                 Topology.of(rule, List.of(node("a", 1, 2, 3), node("b", 2, 3, 4), node("c", 3, 4, 50), node("d", 90))));
-        Finding finding = Subjects.of(placement).findings(CHECK).get(0);
+        Finding finding = Inputs.of(placement).findings(CHECK).get(0);
         assertThat(finding.figure()).isEqualTo(4);
-        assertThat(finding.found()).endsWith("own nothing; most lost: \"b\" 2, \"c\" 2");
+        assertThat(finding.found()).endsWith("4 points: 2 of \"b\", 2 of \"c\"");
         assertThat(finding.remedy()).isEqualTo("give each point to one node");
     }
 
@@ -77,11 +77,11 @@ class PointsCheckTest {
     void nearlyAllPointsThatAreAllowed() {
         RingRule rule = RingRule.NATIVE.withPoints(100).withMaxPoints(400);
         Finding finding =
-                Subjects.of(rule, "a", "b", "c", "d=0.3").findings(CHECK).get(0);
+                Inputs.of(rule, "a", "b", "c", "d=0.3").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.RING_MEMORY);
         assertThat(finding.figure()).isEqualTo(330);
-        assertThat(finding.found()).isEqualTo("330 points of 400 allowed: a few joins more are refused");
-        assertThat(Subjects.of(rule, "a", "b", "c", "d=0.2").names(CHECK)).isEmpty();
+        assertThat(finding.found()).isEqualTo("330 points of 400 allowed: joins will soon be refused");
+        assertThat(Inputs.of(rule, "a", "b", "c", "d=0.2").names(CHECK)).isEmpty();
     }
 
     @Test
@@ -93,9 +93,9 @@ class PointsCheckTest {
                 new Class<?>[] {Placement.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("footprint") ? large : method.invoke(small, arguments));
-        Finding finding = Subjects.of(heavy).findings(CHECK).get(0);
+        Finding finding = Inputs.of(heavy).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.RING_MEMORY);
         assertThat(finding.figure()).isEqualTo((64 << 20) + 1);
-        assertThat(Subjects.of(small).names(CHECK)).isEmpty();
+        assertThat(Inputs.of(small).names(CHECK)).isEmpty();
     }
 }

@@ -29,10 +29,10 @@ class WeightChecksTest {
 
     @Test
     void equalWeightsOnUnequalMachines() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, "a", "b", "c").sizes("a=2");
-        Finding finding = subjects.findings(SIZES).get(0);
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "c").sizes("a=2");
+        Finding finding = inputs.findings(SIZES).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.EQUAL_WEIGHTS);
-        List<Balance.NodeShare> nodes = subjects.subject().balance().nodes();
+        List<Balance.NodeShare> nodes = inputs.input().balance().nodes();
         double b = nodes.get(1).share().toDouble() * 4;
         double c = nodes.get(2).share().toDouble() * 4;
         assertThat(finding.figure()).isCloseTo(Math.max(b, c), within(1e-12));
@@ -41,47 +41,47 @@ class WeightChecksTest {
 
     @Test
     void weightsThatFollowSizesAreFine() {
-        assertThat(Subjects.of(RingRule.NATIVE, "a=2", "b", "c").sizes("a=2").names(SIZES))
+        assertThat(Inputs.of(RingRule.NATIVE, "a=2", "b", "c").sizes("a=2").names(SIZES))
                 .isEmpty();
-        assertThat(Subjects.of(RingRule.NATIVE, "a", "b", "c").sizes("a=1.00").names(SIZES))
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b", "c").sizes("a=1.00").names(SIZES))
                 .isEmpty();
-        assertThat(Subjects.of(RingRule.NATIVE, "a", "b", "c").names(SIZES)).isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b", "c").names(SIZES)).isEmpty();
     }
 
     @Test
     void weightsThatFollowOtherSizesAreNot() {
-        Subjects subjects = Subjects.of(SlotsRule.NATIVE, "a=2", "b", "c").sizes("b=2");
-        Finding finding = subjects.findings(SIZES).get(0);
+        Inputs inputs = Inputs.of(SlotsRule.NATIVE, "a=2", "b", "c").sizes("b=2");
+        Finding finding = inputs.findings(SIZES).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.WEIGHTS_UNLIKE_SIZES);
         assertThat(finding.figure())
-                .isCloseTo(subjects.subject().balance().nodes().get(0).share().toDouble() * 4, within(1e-12));
-        assertThat(subjects.wanted("2.5").names(SIZES)).isEmpty();
+                .isCloseTo(inputs.input().balance().nodes().get(0).share().toDouble() * 4, within(1e-12));
+        assertThat(inputs.wanted("2.5").names(SIZES)).isEmpty();
     }
 
     @Test
     void aWeightThatRoundsToTheLeastPoint() {
-        Subjects subjects = Subjects.of(RingRule.NATIVE, "a", "b", "tiny=0.001");
-        Finding finding = subjects.findings(VANISHING).get(0);
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "tiny=0.001");
+        Finding finding = inputs.findings(VANISHING).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.VANISHING_WEIGHT);
-        Balance.NodeShare tiny = subjects.subject().balance().nodes().get(2);
+        Balance.NodeShare tiny = inputs.input().balance().nodes().get(2);
         assertThat(finding.figure()).isEqualTo(tiny.ratio().toDouble());
         assertThat(finding.found())
                 .isEqualTo("node \"tiny\" of weight 0.001 asks for 0.0500 % of keys and gets "
                         + tiny.share().toPercent(4));
         // 160 × 0.00625 is one point exactly
-        assertThat(Subjects.of(RingRule.NATIVE, "a", "b=0.00625").names(VANISHING))
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0.00625").names(VANISHING))
                 .isEmpty();
-        assertThat(Subjects.of(RingRule.NATIVE, "a", "b=0").names(VANISHING)).isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0").names(VANISHING)).isEmpty();
     }
 
     /** Weights tell a part of all points, or nothing, so that they may all be small. */
     @Test
     void aWeightOfARingThatSharesItsPoints() {
         RingRule shared = RingRule.NATIVE.withCount(WeightCount.SHARE);
-        assertThat(Subjects.of(shared, "a=0.001", "b=0.001").names(VANISHING)).isEmpty();
-        assertThat(Subjects.of(shared, "a", "b=0.001").names(VANISHING)).containsExactly(FindingName.VANISHING_WEIGHT);
+        assertThat(Inputs.of(shared, "a=0.001", "b=0.001").names(VANISHING)).isEmpty();
+        assertThat(Inputs.of(shared, "a", "b=0.001").names(VANISHING)).containsExactly(FindingName.VANISHING_WEIGHT);
         RingRule fixed = RingRule.NATIVE.withCount(WeightCount.FIXED);
-        assertThat(Subjects.of(fixed, "a", "b=0.001").names(VANISHING)).isEmpty();
+        assertThat(Inputs.of(fixed, "a", "b=0.001").names(VANISHING)).isEmpty();
     }
 
     /** Of 600 points in 100 positions node3's are all lost: its weight is the same as the others', and not at fault. */
@@ -91,18 +91,18 @@ class WeightChecksTest {
                 .withLabel("{id}-{i}")
                 .withPoints(200);
         Finding finding =
-                Subjects.of(narrow, Subjects.ids("node", 3)).findings(VANISHING).get(0);
+                Inputs.of(narrow, Inputs.ids("node", 3)).findings(VANISHING).get(0);
         assertThat(finding.found())
                 .startsWith("node \"node3\" of weight 1 asks for 33.3333 % of keys and gets 0.0000 %");
         assertThat(finding.remedy())
-                .isEqualTo("others' points lie where the node's do: use space: 2^64, or drain the node with weight 0");
+                .isEqualTo("all its points collide: use space: 2^64, or drain the node with weight 0");
     }
 
     @Test
     void theRemedyRaisesWeightsOnlyWhereSomeAreSmaller() {
-        assertThat(remedy(SlotsRule.ofBits(2), Subjects.ids("n", 8)))
+        assertThat(remedy(SlotsRule.ofBits(2), Inputs.ids("n", 8)))
                 .isEqualTo("set more bits, or drain the node with weight 0");
-        assertThat(remedy(SlotTableRule.ofSlots(4), Subjects.ids("n", 8)))
+        assertThat(remedy(SlotTableRule.ofSlots(4), Inputs.ids("n", 8)))
                 .isEqualTo("use more slots, or drain the node with weight 0");
         assertThat(remedy(SlotsRule.ofBits(4), "a", "b", "tiny=0.001"))
                 .isEqualTo("raise the small weights, or set more bits, or drain the node with weight 0");
@@ -112,21 +112,21 @@ class WeightChecksTest {
 
     /** A node that a change of the document left without slots. */
     @Test
-    void aNodeWithoutSlotsGetsThemFromThePlanner() {
+    void aNodeWithoutSlotsIsFound() {
         List<Node> nodes = List.of(
                 Node.of("a")
                         .withPoints(
                                 LongStream.range(0, 100).mapToObj(Position::of).toList()),
                 Node.of("b"));
-        Finding finding = Subjects.of(Placement.of(Topology.of(SlotTableRule.ofSlots(100), nodes)))
+        Finding finding = Inputs.of(Placement.of(Topology.of(SlotTableRule.ofSlots(100), nodes)))
                 .findings(VANISHING)
                 .get(0);
         assertThat(finding.remedy())
-                .startsWith("have the library's Planner allot them anew, which gives each its part (tried)");
+                .startsWith("give the node points or slots of its own");
     }
 
     private static String remedy(PlacementRule rule, String... nodes) {
-        return Subjects.of(rule, nodes).findings(VANISHING).get(0).remedy();
+        return Inputs.of(rule, nodes).findings(VANISHING).get(0).remedy();
     }
 
     @Test
@@ -135,27 +135,27 @@ class WeightChecksTest {
                 RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
-        Finding finding = Subjects.of(Placement.of(Topology.of(given, nodes)))
+        Finding finding = Inputs.of(Placement.of(Topology.of(given, nodes)))
                 .sizes("a=2")
                 .findings(SIZES)
                 .get(0);
         assertThat(finding.remedy())
-                .contains("which moves nothing here, and give it points")
+                .contains("weights alone move nothing here")
                 .doesNotContain("plan");
     }
 
     @Test
     void aWeightThatRoundsToNoSlot() {
-        Subjects subjects = Subjects.of(SlotsRule.ofBits(4), "a", "b", "tiny=0.001", "small=0.01");
-        Finding finding = subjects.findings(VANISHING).get(0);
+        Inputs inputs = Inputs.of(SlotsRule.ofBits(4), "a", "b", "tiny=0.001", "small=0.01");
+        Finding finding = inputs.findings(VANISHING).get(0);
         assertThat(finding.figure()).isZero();
-        assertThat(finding.found()).contains("gets 0.0000 %; 1 node more is as small");
-        assertThat(Subjects.of(new MaglevRule(MaglevRule.NATIVE.keyHash(), 13), "a", "b", "tiny=0.001")
+        assertThat(finding.found()).contains("gets 0.0000 %; 2 nodes have this problem");
+        assertThat(Inputs.of(new MaglevRule(MaglevRule.NATIVE.keyHash(), 13), "a", "b", "tiny=0.001")
                         .names(VANISHING))
                 .containsExactly(FindingName.VANISHING_WEIGHT);
-        assertThat(Subjects.of(SlotsRule.ofBits(4), "a", "b", "c=0.5").names(VANISHING))
+        assertThat(Inputs.of(SlotsRule.ofBits(4), "a", "b", "c=0.5").names(VANISHING))
                 .isEmpty();
-        assertThat(Subjects.of(ModuloRule.NATIVE, "a", "b", "tiny=0.001").names(VANISHING))
+        assertThat(Inputs.of(ModuloRule.NATIVE, "a", "b", "tiny=0.001").names(VANISHING))
                 .isEmpty();
     }
 }

@@ -8,56 +8,44 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.WeightCount;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.Optional;
 
 /**
- * How many points a ring needs for a balance, found by building rings of the same nodes: doubling until one is even
- * enough, then halving the interval.
+ * Finds how many points a ring needs. It doubles the points until the ring is even enough, then halves the interval.
+ * More points are not always more even, so a smaller number may do as well.
  *
- * <p>Evenness does not grow steadily with points, so what is found is one number that does, tried, and not the least.
- *
- * @param enough the points that do; empty where none that were tried did
- * @param most the most points that were tried
+ * @param points a number that does, or the largest that was tried if none did
+ * @param maxOverMean the balance of that ring
  */
-record RingSearch(Optional<Tried> enough, Tried most) {
+record PointSearch(int points, Share maxOverMean) {
 
-    /** A ring that was built. */
-    record Tried(int points, Share maxOverMean) {}
-
-    /**
-     * The largest ring that is tried: more points than rings have unless asked cost more than another placement does.
-     */
+    /** The largest ring that is tried. */
     private static final int MOST_POINTS = RingRule.DEFAULT_MAX_POINTS;
 
-    /** Halving ends within a sixteenth of the answer, for a closer one says no more: four rings. */
+    /** Halving ends within a sixteenth of the answer. */
     private static final int CLOSE = 16;
 
     /** Searches beyond the points that {@code rule} has now, whose max/mean is {@code now}. */
-    static RingSearch of(Topology topology, RingRule rule, Share now, Share wanted) {
+    static PointSearch of(Topology topology, RingRule rule, Share now, Share wanted) {
         int last = (int) Math.max(rule.points(), mostPoints(topology, rule));
         int tooFew = rule.points();
-        Tried tried = new Tried(tooFew, now);
-        while (tried.points < last && tried.maxOverMean.compareTo(wanted) > 0) {
+        PointSearch tried = new PointSearch(tooFew, now);
+        while (tried.points < last && !tried.keeps(wanted)) {
             tooFew = tried.points;
             tried = tried(topology, rule, (int) Math.min(2L * tooFew, last));
         }
-        if (tried.maxOverMean.compareTo(wanted) > 0) {
-            return new RingSearch(Optional.empty(), tried);
-        }
-        Tried most = tried;
-        while (tried.points - tooFew > Math.max(1, tried.points / CLOSE)) {
-            Tried middle = tried(topology, rule, (tooFew + tried.points) >>> 1);
-            if (middle.maxOverMean.compareTo(wanted) <= 0) {
+        while (tried.keeps(wanted) && tried.points - tooFew > Math.max(1, tried.points / CLOSE)) {
+            PointSearch middle = tried(topology, rule, (tooFew + tried.points) >>> 1);
+            if (middle.keeps(wanted)) {
                 tried = middle;
             } else {
                 tooFew = middle.points;
             }
         }
-        return new RingSearch(Optional.of(tried), most);
+        return tried;
     }
 
-    private static Tried tried(Topology topology, RingRule rule, int points) {
-        return new Tried(
+    private static PointSearch tried(Topology topology, RingRule rule, int points) {
+        return new PointSearch(
                 points, Balance.of(rule.withPoints(points).place(topology)).maxOverMean());
     }
 
@@ -72,5 +60,9 @@ record RingSearch(Optional<Tried> enough, Tried most) {
                 - topology.nodes().size();
         BigDecimal most = BigDecimal.valueOf(Math.max(0, cap)).divide(units, 0, RoundingMode.DOWN);
         return most.min(BigDecimal.valueOf(MOST_POINTS)).longValueExact();
+    }
+
+    boolean keeps(Share wanted) {
+        return maxOverMean.compareTo(wanted) <= 0;
     }
 }

@@ -7,9 +7,11 @@ import dev.clockwise.Balance;
 import dev.clockwise.KeyBalance;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.cli.check.KeyReport.HeavyKey;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.topology.text.Wording;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,12 +22,12 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class KeySurveyTest {
+class KeyCounterTest {
 
     private static final Placement FOUR = Placement.ring("a", "b", "c", "d");
 
     private static KeyReport report(Placement placement, Iterable<String> accesses) {
-        KeySurvey survey = new KeySurvey(placement);
+        KeyCounter survey = new KeyCounter(placement);
         accesses.forEach(access -> {
             byte[] bytes = ("<" + access).getBytes(StandardCharsets.UTF_8);
             survey.add(bytes, 1, bytes.length - 1);
@@ -33,8 +35,8 @@ class KeySurveyTest {
         return survey.report(Balance.of(placement));
     }
 
-    private static String text(Heavy heavy) {
-        return new String(heavy.bytes(), StandardCharsets.UTF_8);
+    private static String text(HeavyKey heavy) {
+        return new String(heavy.key().start(), StandardCharsets.UTF_8);
     }
 
     /**
@@ -56,18 +58,18 @@ class KeySurveyTest {
         KeyReport report = report(FOUR, accesses);
         assertThat(report.accesses()).isEqualTo(120_000);
         assertThat(report.distinct()).isCloseTo(truth.size(), within(truth.size() / 66L));
-        assertThat(report.keys()).extracting(KeySurveyTest::text).containsExactly("hot:1", "hot:2");
+        assertThat(report.keys()).extracting(KeyCounterTest::text).containsExactly("hot:1", "hot:2");
         assertThat(report.keyError()).isPositive().isLessThan(120_000L * 35 / 10 / (1 << 14) + 1);
-        for (Heavy key : report.keys()) {
+        for (HeavyKey key : report.keys()) {
             assertThat((long) truth.getOrDefault(text(key), 0)).isBetween(key.least(), key.most());
             assertThat(key.most() - key.least()).isLessThanOrEqualTo(report.keyError());
             assertThat(key.node()).isEqualTo(FOUR.owner(text(key)));
-            assertThat(key.isCut()).isFalse();
+            assertThat(key.key().isCut()).isFalse();
         }
         assertThat(report.counted().maxOverMean()).isEqualTo(counter.balance().maxOverMean());
         assertThat(report.counted().minOverMean()).isEqualTo(counter.balance().minOverMean());
         // "hot:" is no one key's, and "user:" is most of all
-        assertThat(report.prefixes()).extracting(KeySurveyTest::text).containsExactly("user:", "hot:");
+        assertThat(report.prefixes()).extracting(KeyCounterTest::text).containsExactly("user:", "hot:");
     }
 
     @Test
@@ -78,8 +80,8 @@ class KeySurveyTest {
             accesses.add("app/one/page.html");
         }
         KeyReport report = report(FOUR, accesses);
-        assertThat(report.prefixes()).extracting(KeySurveyTest::text).containsExactly("app:prod:user:");
-        assertThat(report.keys()).extracting(KeySurveyTest::text).containsExactly("app/one/page.html");
+        assertThat(report.prefixes()).extracting(KeyCounterTest::text).containsExactly("app:prod:user:");
+        assertThat(report.keys()).extracting(KeyCounterTest::text).containsExactly("app/one/page.html");
         assertThat(report.keys().get(0).least()).isEqualTo(1000);
         assertThat(report.keyError()).isZero();
     }
@@ -92,7 +94,7 @@ class KeySurveyTest {
             accesses.add(i + "{tenant}");
             accesses.add("x" + i + "y");
         }
-        Heavy prefix = report(tagged, accesses).prefixes().get(0);
+        HeavyKey prefix = report(tagged, accesses).prefixes().get(0);
         assertThat(text(prefix)).isEqualTo("{tenant}");
         assertThat(prefix.least()).isEqualTo(500);
         assertThat(prefix.node()).isEqualTo(tagged.owner("{tenant}"));
@@ -138,8 +140,8 @@ class KeySurveyTest {
         KeyReport report = report(FOUR, accesses);
         assertThat(report.distinct()).isEqualTo(3);
         assertThat(report.keys()).hasSize(3).allSatisfy(key -> {
-            assertThat(key.isCut()).isTrue();
-            assertThat(key.bytes()).hasSize(Piece.MOST_SHOWN);
+            assertThat(key.key().isCut()).isTrue();
+            assertThat(key.key().start()).hasSize(SketchKey.MOST_SHOWN);
             assertThat(key.least()).isEqualTo(10);
         });
         assertThat(new HashSet<>(report.keys())).hasSize(3);
@@ -161,7 +163,7 @@ class KeySurveyTest {
         assertThat(keys.cause()).isEqualTo(KeyReport.Cause.KEYS);
         assertThat(keys.verdict())
                 .startsWith("keys. Accesses have max/mean "
-                        + Words.ratio(keys.counted().maxOverMean()));
+                        + Wording.ratio(keys.counted().maxOverMean().toDouble()));
     }
 
     @Test
@@ -176,7 +178,7 @@ class KeySurveyTest {
     @Test
     void chanceStaysBelowItsBound() {
         Balance ring = Balance.of(FOUR);
-        double bound = Chance.maxOverMean(ring, 1000, Balance.NodeShare::share);
+        double bound = KeyReport.byChance(ring, 1000, Balance.NodeShare::share);
         int passed = 0;
         double greatest = 0;
         for (int seed = 0; seed < 400; seed++) {
@@ -191,7 +193,7 @@ class KeySurveyTest {
         }
         assertThat(passed).isLessThanOrEqualTo(20);
         assertThat(bound).isLessThan(1.1 * greatest);
-        assertThat(Chance.maxOverMean(ring, 1, Balance.NodeShare::share)).isLessThanOrEqualTo(4.0);
+        assertThat(KeyReport.byChance(ring, 1, Balance.NodeShare::share)).isLessThanOrEqualTo(4.0);
     }
 
     /** One key is more than its node should take, though so few keys could not be even anyway. */

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Subjects for tests: those of {@code clockwise check} without options, and what a test changes. */
-final class Subjects {
+/** Inputs for tests: those of {@code clockwise check} without options, and what a test changes. */
+final class Inputs {
 
     private Placement placement;
     private String wanted = "1.25";
@@ -23,19 +23,18 @@ final class Subjects {
     private Map<String, BigDecimal> sizes = Map.of();
     private Map<String, BigDecimal> load = Map.of();
     private @Nullable KeyReport keys;
-    private int routers = 1;
 
-    private Subjects(Placement placement) {
+    private Inputs(Placement placement) {
         this.placement = placement;
     }
 
-    static Subjects of(Placement placement) {
-        return new Subjects(placement);
+    static Inputs of(Placement placement) {
+        return new Inputs(placement);
     }
 
-    static Subjects of(PlacementRule rule, String... ids) {
+    static Inputs of(PlacementRule rule, String... ids) {
         return of(Placement.of(
-                Topology.of(rule, Stream.of(ids).map(Subjects::node).toList())));
+                Topology.of(rule, Stream.of(ids).map(Inputs::node).toList())));
     }
 
     /** A node as {@code id=weight@zone}, weight and zone as wished. */
@@ -52,39 +51,34 @@ final class Subjects {
         return IntStream.rangeClosed(1, count).mapToObj(i -> prefix + i).toArray(String[]::new);
     }
 
-    Subjects replicas(int replicas) {
+    Inputs replicas(int replicas) {
         placement = Placement.of(placement.topology().withReplicas(replicas));
         return this;
     }
 
-    Subjects wanted(String ratio) {
+    Inputs wanted(String ratio) {
         wanted = ratio;
         return this;
     }
 
-    Subjects utilization(String part) {
+    Inputs utilization(String part) {
         utilization = part;
         return this;
     }
 
-    Subjects sizes(String... values) {
+    Inputs sizes(String... values) {
         sizes = values(values);
         return this;
     }
 
-    Subjects load(String... values) {
+    Inputs load(String... values) {
         load = values(values);
         return this;
     }
 
-    Subjects routers(int hosts) {
-        routers = hosts;
-        return this;
-    }
-
     /** Accesses: each text once for each time that is told. */
-    Subjects accesses(Iterable<String> accesses) {
-        KeySurvey survey = new KeySurvey(placement);
+    Inputs accesses(Iterable<String> accesses) {
+        KeyCounter survey = new KeyCounter(placement);
         for (String access : accesses) {
             byte[] bytes = access.getBytes(StandardCharsets.UTF_8);
             survey.add(bytes, 0, bytes.length);
@@ -102,23 +96,21 @@ final class Subjects {
         return parsed;
     }
 
-    Subject subject() {
-        return new Subject(
+    CheckInput input() {
+        return new CheckInput(
                 "-t t.yaml",
                 placement,
                 Balance.of(placement),
-                Decimals.share(new BigDecimal(wanted)),
-                Decimals.share(new BigDecimal(utilization)),
+                new BigDecimal(wanted),
+                new BigDecimal(utilization).movePointRight(2),
                 sizes,
-                load,
                 keys,
-                routers,
-                true);
+                null).withLoad(load);
     }
 
     /** What a check finds. */
     List<Finding> findings(Check check) {
-        return check.findings(subject());
+        return check.findings(input());
     }
 
     /** The names of what a check finds. */
