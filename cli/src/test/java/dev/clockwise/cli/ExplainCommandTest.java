@@ -2,14 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.Explanation;
-import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.Topology;
-import dev.clockwise.cli.explain.ExplainCommand;
-import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.ModuloRule;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -54,19 +47,14 @@ class ExplainCommandTest {
                 .contains("position  0x63 in a space of 100");
     }
 
-    private static Explanation explanation(String key) {
-        Topology topology =
-                Topology.of(new ModuloRule(PositionHash.REDIS_CLUSTER), List.of(Node.of("a"), Node.of("b")));
-        return Placement.of(topology).explain(key, 1);
-    }
+    private static final String TAGGED = "{ type: slot-table }";
 
     private static CommandRun text(String key) {
-        return CommandRun.ofPart(terminal -> new ExplainCommand(terminal).print("a name", explanation(key)));
+        return CommandRun.of("explain", "--nodes", "a,b", "--placement", TAGGED, key);
     }
 
     private static JsonNode json(String key) {
-        return CommandRun.ofPart(terminal -> new ExplainCommand(terminal).printJson(explanation(key)))
-                .json();
+        return CommandRun.of("explain", "--nodes", "a,b", "--placement", TAGGED, "--json", key).json();
     }
 
     @Test

@@ -219,11 +219,11 @@ class PlanCommandTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
                 .isEqualTo(
-                        "warning: 6.2 % of keys move between nodes that did not change (exact): the planner evens what"
+                        "wrote the page to " + page + "\nwarning: 6.2 % of keys move between nodes that did not change (exact): the planner evens what"
                                 + " was not even by weight and zone, in whole slots where there are slots\n");
         assertThat(run.json().get("needless").get("share").asDouble()).isCloseTo(0.0620, within(0.0001));
         assertThat(Files.readString(page))
-                .contains(run.err().strip(), "the planner assigned")
+                .contains(run.err().lines().toList().get(1), "the planner assigned")
                 .doesNotContain("does not promise");
     }
 
@@ -310,7 +310,7 @@ class PlanCommandTest {
         ordered.addAll(List.of("--cold", cold.toString()));
         CommandRun one = CommandRun.of(ordered.toArray(String[]::new));
         CommandRun many = CommandRun.of(plan.toArray(String[]::new));
-        assertThat(many.text()).isEqualTo(one.text());
+        assertThat(one.text()).isEqualTo(many.text() + "wrote 64,313 cold keys to " + cold + "\n");
         List<String> moved = Files.readAllLines(cold);
         assertThat(moved)
                 .isSortedAccordingTo(Comparator.comparingInt(

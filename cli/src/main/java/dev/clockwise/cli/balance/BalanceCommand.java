@@ -3,17 +3,11 @@ package dev.clockwise.cli.balance;
 import dev.clockwise.Balance;
 import dev.clockwise.KeyBalance;
 import dev.clockwise.Placement;
-import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
-import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.topology.json.Json;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -60,91 +54,17 @@ public final class BalanceCommand implements Callable<Integer> {
             counter = tally.balance();
         }
         Balance balance = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));
+        BalanceReport report = BalanceReport.of(placement.topology(), balance, counter);
         if (json) {
-            printJson(balance, counter);
+            BalanceJson.print(report, terminal);
         } else {
-            print(placement.topology(), balance, counter);
+            BalanceText.print(report, terminal);
         }
         if (placement.ownership().nodes().isEmpty()) {
             terminal.out().flush();
-            terminal.error().println(Text.NO_OWNER);
+            terminal.warn(TopologyOptions.NO_OWNER);
             return Exit.FOUND;
         }
         return Exit.FINE;
-    }
-
-    private void printJson(Balance balance, @Nullable KeyBalance counter) {
-        try (Json document = new Json(terminal.out())) {
-            document.object(() -> {
-                document.array(
-                        "nodes",
-                        balance.nodes(),
-                        each -> document.object(() -> document.text(
-                                        "id", each.node().id())
-                                .weight("weight", each.node().weight())
-                                .share(each.share())
-                                .count(
-                                        "keys",
-                                        counter == null
-                                                ? null
-                                                : counter.keysOf(each.node().id()))));
-                ratios(document, balance);
-                if (counter != null) {
-                    document.object("counted", () -> {
-                        document.number("keys", counter.keys());
-                        ratios(document, counter.balance());
-                    });
-                }
-            });
-        }
-    }
-
-    private static void ratios(Json document, Balance balance) {
-        document.number("maxOverMean", balance.maxOverMean().toDouble())
-                .number("minOverMean", balance.minOverMean().toDouble())
-                .text("method", balance.method().toString());
-    }
-
-    private void print(Topology topology, Balance balance, @Nullable KeyBalance counter) {
-        Output out = terminal.out();
-        out.line(terminal.bold(topology.rule().type() + " over "
-                + Text.plural(topology.nodes().size(), "node") + ", epoch " + topology.epoch()));
-        Table table = counter == null
-                ? new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", "")
-                : new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", ">KEYS", "");
-        double largest = balance.nodes().stream()
-                .mapToDouble(each -> each.share().toDouble())
-                .max()
-                .orElse(1);
-        for (Balance.NodeShare each : balance.nodes()) {
-            String id = Text.id(each.node());
-            String weight = each.node().weight().toPlainString();
-            String share = each.share().toPercent(2);
-            String asked = each.ideal().toPercent(2);
-            String ratio = each.node().isActive() ? Text.ratio(each.ratio().toDouble()) : "drained";
-            String bar = terminal.bar(Bars.of(each.share().toDouble() / Math.max(largest, 1e-9), 30));
-            if (counter == null) {
-                table.row(id, weight, share, asked, ratio, bar);
-            } else {
-                table.row(
-                        id,
-                        weight,
-                        share,
-                        asked,
-                        ratio,
-                        Text.count(counter.keysOf(each.node().id())),
-                        bar);
-            }
-        }
-        table.print(terminal);
-        out.line(summary(balance));
-        if (counter != null) {
-            out.line(summary(counter.balance()) + " over " + Text.plural(counter.keys(), "key"));
-        }
-    }
-
-    private static String summary(Balance balance) {
-        return "max/mean " + Text.ratio(balance.maxOverMean().toDouble()) + ", min/mean "
-                + Text.ratio(balance.minOverMean().toDouble()) + " (" + balance.method() + ")";
     }
 }

@@ -1,5 +1,6 @@
 /**
- * The verb {@code files}.
+ * Writing files. A {@code FileTarget} appears whole or not at all. {@code OutputFiles} holds all targets of one command,
+ * and refuses to overwrite an input. A new file that may hold passwords or keys has mode 0600.
  */
 @NullMarked
 package dev.clockwise.cli.files;

@@ -1,12 +1,15 @@
 package dev.clockwise.cli.keys;
 
+import dev.clockwise.Placement;
+import dev.clockwise.Position;
+import dev.clockwise.Space;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Text;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Keys given as arguments. */
+/** Keys and positions that are given as arguments. */
 public final class Arguments {
 
     private Arguments() {}
@@ -24,6 +27,26 @@ public final class Arguments {
 
     public static byte[] bytes(String argument) {
         return text("key", argument).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The position that an argument of {@code --at} names. */
+    public static Position position(Placement placement, String argument) {
+        if (!placement.hasPositions()) {
+            throw new Fault("keys have no positions in a placement by "
+                    + placement.topology().rule().type() + ", where the whole key decides: ask with a key");
+        }
+        Position position;
+        try {
+            position = Position.parse(argument);
+        } catch (IllegalArgumentException e) {
+            throw new Fault(e.getMessage() + ": write one such as 42 or 0x2a", e);
+        }
+        Space space = placement.keyHash().space();
+        if (!space.contains(position)) {
+            throw new Fault("position must be below the size of the space, " + space + " (was " + argument
+                    + "): take it modulo that size");
+        }
+        return position;
     }
 
     /** An argument as it was given, where Java could decode it. */

@@ -29,6 +29,9 @@ import picocli.CommandLine.Option;
 /** The options that name a topology: a file, or nodes inline. */
 public final class TopologyOptions {
 
+    /** The warning for a topology without an active node. */
+    public static final String NO_OWNER = "warning: no node has a weight above 0, so no key has an owner";
+
     private static final String PLACEMENT = "--placement";
 
     /** The ring that the page teaches with, so that the commands on the page are short. */

@@ -2,24 +2,18 @@ package dev.clockwise.cli.owner;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.Position;
-import dev.clockwise.PreferenceList;
-import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.Arguments;
 import dev.clockwise.cli.keys.KeyBatch;
 import dev.clockwise.cli.keys.KeyLines;
-import dev.clockwise.cli.options.Copies;
+import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Progress;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.topology.json.Json;
-import java.nio.charset.StandardCharsets;
-import java.util.IdentityHashMap;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +44,8 @@ public final class OwnerCommand implements Callable<Integer> {
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
 
-    @Option(
-            names = {"-n", "--copies"},
-            paramLabel = "R",
-            description = "How many distinct nodes to print (default: the topology's replicas).")
-    private @Nullable String copies;
+    @Mixin
+    private CopiesOption copies = new CopiesOption();
 
     @Option(names = "--json", description = "One JSON object a line.")
     private boolean json;
@@ -72,178 +63,101 @@ public final class OwnerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Placement placement = topology.place(terminal);
-        int listed = copies == null ? placement.topology().replicas() : Copies.check(copies);
+        int listed = copies.orReplicasOf(placement.topology());
         warn(placement.topology(), listed);
-        try (Writer writer = json ? new JsonLines(placement, listed) : new TextLines(placement, listed)) {
+        try (Answers answers = new Answers(placement, listed)) {
             if (positions) {
-                writePositions(placement, writer);
+                atPositions(placement, listed).forEach(answers::print);
             } else if (keys.isEmpty()) {
-                if (terminal.typed()) {
-                    throw new Fault("no keys: name them as arguments, or give them on standard input, one a line");
-                }
-                try (Progress progress = new Progress(terminal, "reading keys", 0)) {
-                    KeyLines.ofStream(terminal.in(), "standard input", progress::advance, writer);
-                }
+                readKeys(answers);
             } else {
-                Arguments.forEach(keys, writer);
+                Arguments.forEach(keys, answers);
             }
-            return writer.ownerless ? Exit.FOUND : Exit.FINE;
+            return answers.ownerless ? Exit.FOUND : Exit.FINE;
         }
     }
 
-    private void writePositions(Placement placement, Writer writer) {
+    private List<OwnerReport> atPositions(Placement placement, int listed) {
         if (keys.isEmpty()) {
             throw new Fault("--at needs positions: name them as arguments, such as --at 0x10 99");
         }
-        List<Position> parsed =
-                keys.stream().map(key -> Copies.position(placement, key)).toList();
-        for (int i = 0; i < parsed.size(); i++) {
-            byte[] bytes = keys.get(i).getBytes(StandardCharsets.UTF_8);
-            writer.write(bytes, 0, bytes.length, parsed.get(i));
+        return keys.stream().map(at -> OwnerReport.ofPosition(placement, listed, at)).toList();
+    }
+
+    private void readKeys(Answers answers) {
+        if (terminal.typed()) {
+            throw new Fault("no keys: name them as arguments, or give them on standard input, one a line");
+        }
+        try (Progress progress = new Progress(terminal, "reading keys", 0)) {
+            KeyLines.ofStream(terminal.in(), "standard input", progress::advance, answers);
         }
     }
 
     private void warn(Topology topology, int listed) {
         long active = topology.nodes().stream().filter(Node::isActive).count();
         if (active == 0) {
-            terminal.error().println(Text.NO_OWNER);
+            terminal.warn(TopologyOptions.NO_OWNER);
         } else if (listed > active) {
-            terminal.error()
-                    .println("warning: " + Text.plural(listed, "node") + " a key were asked for, "
-                            + Text.plural(active, "node") + " can be had");
+            terminal.warn("warning: " + Wording.plural(listed, "node") + " a key were asked for, "
+                    + Wording.plural(active, "node") + " can be had");
         }
     }
 
-    /** Writes a key with its owners. */
-    private abstract static class Writer implements KeyLines.Sink, AutoCloseable {
-        final Placement placement;
-        final int listed;
-        final Output out;
-        boolean ownerless;
+    /** Looks up each key as it comes, and hands the answer to the text or to JSON. */
+    private final class Answers implements KeyLines.Sink, AutoCloseable {
+        private final Placement placement;
+        private final int listed;
+        private final OwnerText text = new OwnerText(terminal.out());
+        private final @Nullable Json lines = json ? new Json(terminal.out()) : null;
+        private final Node[] owners = new Node[KeyBatch.MOST];
+        private boolean ownerless;
 
-        Writer(Placement placement, int listed, Output out) {
+        Answers(Placement placement, int listed) {
             this.placement = placement;
             this.listed = listed;
-            this.out = out;
         }
 
         @Override
         public void key(byte[] bytes, int offset, int length) {
-            write(bytes, offset, length, null);
+            print(OwnerReport.ofKey(placement, listed, bytes, offset, length));
         }
 
-        /** Writes a key, placed at {@code position} where that is given instead. */
-        abstract void write(byte[] bytes, int offset, int length, @Nullable Position position);
-
-        @Override
-        public void pause() {
-            out.flush();
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private final class TextLines extends Writer {
-        /** What follows the key where the node is its only owner: a tab, its id and a newline. */
-        private final IdentityHashMap<Node, byte[]> tails = new IdentityHashMap<>();
-
-        private final byte[][] found = new byte[KeyBatch.MOST][];
-
-        TextLines(Placement placement, int listed) {
-            super(placement, listed, terminal.out());
-            placement.topology().nodes().forEach(node -> tails.put(node, newTail(node)));
-        }
-
-        /** First the owners and then the lines, so that lookups, which wait for memory, overlap. */
+        /** The usual case allocates nothing. All lookups come first, so that their waits for memory overlap. */
         @Override
         public void keys(KeyBatch batch) {
-            if (listed != 1) {
-                super.keys(batch);
+            if (json || listed > 1) {
+                KeyLines.Sink.super.keys(batch);
                 return;
             }
             for (int i = 0; i < batch.count(); i++) {
-                found[i] = tail(placement.owner(batch.bytes(), batch.offset(i), batch.length(i)));
+                owners[i] = placement.owner(batch.bytes(), batch.offset(i), batch.length(i));
+                ownerless |= owners[i].isNone();
             }
-            for (int i = 0; i < batch.count(); i++) {
-                out.write(batch.bytes(), batch.offset(i), batch.length(i), found[i]);
-            }
+            text.print(batch, owners);
         }
 
-        private byte[] tail(Node owner) {
-            byte[] tail = tails.get(owner);
-            if (tail == null) {
-                ownerless |= owner.isNone();
-                return newTail(owner);
+        void print(OwnerReport report) {
+            ownerless |= report.owners().isEmpty();
+            if (lines == null) {
+                text.print(report);
+            } else {
+                OwnerJson.print(report, placement.keyHash().space(), lines);
             }
-            return tail;
-        }
-
-        private static byte[] newTail(Node owner) {
-            return ("\t" + Text.plain(owner.id()) + "\n").getBytes(StandardCharsets.UTF_8);
-        }
-
-        @Override
-        void write(byte[] bytes, int offset, int length, @Nullable Position position) {
-            if (listed == 1) {
-                Node owner = position == null ? placement.owner(bytes, offset, length) : placement.ownerAt(position);
-                out.write(bytes, offset, length, tail(owner));
-                return;
-            }
-            PreferenceList owners = position == null
-                    ? placement.owners(bytes, offset, length, listed)
-                    : placement.ownersAt(position, listed);
-            ownerless |= owners.isEmpty();
-            out.write(bytes, offset, length);
-            out.write('\t');
-            for (int i = 0; i < owners.size(); i++) {
-                if (i > 0) {
-                    out.write(',');
-                }
-                byte[] tail = tail(owners.get(i));
-                out.write(tail, 1, tail.length - 2);
-            }
-            out.write('\n');
-        }
-    }
-
-    private final class JsonLines extends Writer {
-        private final Json lines = new Json(terminal.out());
-        private final Space space = placement.keyHash().space();
-
-        JsonLines(Placement placement, int listed) {
-            super(placement, listed, terminal.out());
-        }
-
-        @Override
-        void write(byte[] bytes, int offset, int length, @Nullable Position position) {
-            Position at = position == null && placement.hasPositions()
-                    ? placement.keyHash().position(bytes, offset, length)
-                    : position;
-            PreferenceList owners =
-                    at == null ? placement.owners(bytes, offset, length, listed) : placement.ownersAt(at, listed);
-            ownerless |= owners.isEmpty();
-            lines.object(() -> {
-                if (position == null) {
-                    lines.key(bytes, offset, length);
-                } else {
-                    lines.nothing("key");
-                }
-                lines.node("owner", owners.isEmpty() ? Node.NONE : owners.get(0))
-                        .array("owners", owners, node -> lines.text(node.id()))
-                        .position("position", space, at);
-            });
         }
 
         @Override
         public void pause() {
-            lines.flush();
-            super.pause();
+            if (lines != null) {
+                lines.flush();
+            }
+            terminal.out().flush();
         }
 
         @Override
         public void close() {
-            lines.close();
+            if (lines != null) {
+                lines.close();
+            }
         }
     }
 }

@@ -1,5 +1,5 @@
 /**
- * The verb {@code password}.
+ * The verb {@code password}. {@code PasswordCommand} reads a password and prints its hash for a server document.
  */
 @NullMarked
 package dev.clockwise.cli.password;

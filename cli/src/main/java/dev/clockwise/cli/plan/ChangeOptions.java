@@ -10,7 +10,6 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.planner.Planner;
 import java.util.ArrayList;
@@ -104,7 +103,7 @@ final class ChangeOptions {
         for (String node : added) {
             String id = TopologyOptions.parseNode("--add", node).id();
             if (removed.contains(id)) {
-                throw new Fault("--add and --remove both name node \"" + Text.plain(id)
+                throw new Fault("--add and --remove both name node \"" + id
                         + "\": name it in one of them, or change it with --weight, --zone or --address");
             }
         }
@@ -114,7 +113,7 @@ final class ChangeOptions {
         for (String node : added) {
             Node joiner = TopologyOptions.parseNode("--add", node);
             if (next.node(joiner.id()).isPresent()) {
-                throw new Fault("--add names node \"" + Text.plain(joiner.id())
+                throw new Fault("--add names node \"" + joiner.id()
                         + "\", which is in the topology already: change it with --weight, --zone or --address");
             }
             next = next.plus(Listing.joining(joiner, next));
@@ -144,7 +143,7 @@ final class ChangeOptions {
 
     private static void requireOnce(String option, Set<String> seen, String id) {
         if (!seen.add(id)) {
-            throw new Fault(option + " names node \"" + Text.plain(id) + "\" twice: name it once");
+            throw new Fault(option + " names node \"" + id + "\" twice: name it once");
         }
     }
 
@@ -158,7 +157,7 @@ final class ChangeOptions {
     }
 
     private static Node at(Node node, String address) {
-        String name = Text.plain(node.id());
+        String name = node.id();
         if (address.isEmpty()) {
             throw new Fault(ADDRESS + " of node \"" + name + "\" must not be empty: write it as " + name
                     + "=redis://HOST:PORT");
@@ -176,14 +175,14 @@ final class ChangeOptions {
     private static Node known(Topology topology, String option, String id) {
         Arguments.text(option, id);
         return NamedNode.of(topology, id)
-                .orElseThrow(() -> new Fault(option + " names node \"" + Text.plain(id)
+                .orElseThrow(() -> new Fault(option + " names node \"" + id
                         + "\", which is not in the topology: name one that is"));
     }
 
     private static String zone(Node node, String zone) {
         if (zone.isEmpty()) {
-            throw new Fault("--zone of node \"" + Text.plain(node.id()) + "\" must not be empty: write it as "
-                    + Text.plain(node.id()) + "=ZONE");
+            throw new Fault("--zone of node \"" + node.id() + "\" must not be empty: write it as "
+                    + node.id() + "=ZONE");
         }
         return zone;
     }
@@ -199,7 +198,7 @@ final class ChangeOptions {
     private static int equalsSign(String option, String change) {
         int equals = Arguments.text(option, change).lastIndexOf('=');
         if (equals < 1) {
-            throw new Fault(option + " must be ID=VALUE (was \"" + Text.plain(change) + "\")");
+            throw new Fault(option + " must be ID=VALUE (was \"" + change + "\")");
         }
         return equals;
     }

@@ -9,7 +9,7 @@ import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.keys.KeyBatch;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,10 +111,10 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
             byte[] bytes = batch.bytes();
             int offset = batch.offset(moving);
             int length = batch.length(moving);
-            String former = Text.id(from[moving]);
-            String next = Text.id(to[moving]);
+            String former = Wording.id(from[moving]);
+            String next = Wording.id(to[moving]);
             if (examples.size() < EXAMPLES) {
-                String key = Text.cut(Text.key(bytes, offset, length), 60);
+                String key = Wording.cut(Wording.key(bytes, offset, length), 60);
                 examples.add(new Example(batch.block(), key + " (" + former + " → " + next + ")"));
             }
             if (target != null) {

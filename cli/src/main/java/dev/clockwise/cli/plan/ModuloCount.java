@@ -3,6 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;

@@ -3,17 +3,20 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
+import dev.clockwise.Topology;
 import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.files.OutputFiles;
-import dev.clockwise.cli.options.Copies;
+import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,7 +38,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prints what a change of the nodes moves: from which node to which, exactly, beside the ideal and modulo.",
             "Name two documents, or one topology and its change: of its nodes, or with -t and --placement of the rule"
-                    + " that places them. Nothing is changed; --save writes the topology after."
+                    + " that places them. Nothing is changed without --apply."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -45,11 +48,15 @@ import picocli.CommandLine.Parameters;
             "  clockwise plan -t examples/tokens.yaml --add cache-5 --save next.yaml",
             "  clockwise plan -t examples/modulo.yaml --placement rendezvous --save next.yaml",
             "",
-            "Exit code 1 where keys move between nodes that did not change, or no key has an owner any more."
+            "Exit code 1 where keys move between nodes that did not change, or no key has an owner any more. Such a"
+                    + " plan is not applied. With --apply, exit code 0 means that the file holds the topology after."
         })
 public final class PlanCommand implements Callable<Integer> {
 
     private final Terminal terminal;
+
+    /** A line for each file that was written. */
+    private final List<String> written = new ArrayList<>();
 
     @Parameters(paramLabel = "BEFORE AFTER", arity = "0..2", description = "Two topology documents.")
     private List<Path> documents = List.of();
@@ -60,11 +67,8 @@ public final class PlanCommand implements Callable<Integer> {
     @Mixin
     private ChangeOptions edit = new ChangeOptions();
 
-    @Option(
-            names = {"-n", "--copies"},
-            paramLabel = "R",
-            description = "How many copies a key has (default: the replicas of the topology after).")
-    private @Nullable String copies;
+    @Mixin
+    private CopiesOption copies = new CopiesOption();
 
     @Option(names = "--keys", paramLabel = "FILE", description = "Count these keys too, one a line.")
     private @Nullable Path keys;
@@ -88,6 +92,9 @@ public final class PlanCommand implements Callable<Integer> {
                     + " FILE ends in .json).")
     private @Nullable Path save;
 
+    @Mixin
+    private ApplyOptions apply = new ApplyOptions();
+
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
 
@@ -102,34 +109,89 @@ public final class PlanCommand implements Callable<Integer> {
         }
         NamedTopology before = before();
         NamedTopology after = after(before);
-        int listed = copies == null ? after.topology().replicas() : Copies.check(copies);
-        Placement placementBefore = TopologyOptions.place(terminal, before.topology());
-        Placement placementAfter = TopologyOptions.place(terminal, after.topology());
-        try (OutputFiles files = files()) {
-            KeyCounts counts = keys == null
-                    ? null
-                    : KeyCounts.of(keys, files.of("--cold"), terminal, placementBefore, placementAfter);
-            Plan plan = Phase.of(terminal, "working out the movement", () -> {
-                Movement movement = movement(placementBefore, placementAfter, counts);
-                return Plan.of(before, after, movement, listed, counts);
-            });
-            PlanText text = new PlanText(plan, save != null, terminal);
-            write(files, plan, text);
-            if (json) {
-                PlanJson.print(plan, terminal);
-            } else {
-                text.print();
-            }
-            terminal.out().flush();
-            return warn(plan);
+        apply.check(origin(), before.topology(), after.topology());
+        try {
+            PlanReport report = planAndWrite(before, after);
+            print(report);
+            return finish(report);
+        } catch (Fault e) {
+            written.forEach(terminal::tell); // the user must learn what has happened before the fault
+            throw e;
         }
     }
 
+    /** Writes all files before anything is printed, so a closed pipe cannot stop a change halfway. */
+    private PlanReport planAndWrite(NamedTopology before, NamedTopology after) {
+        int listed = copies.orReplicasOf(after.topology());
+        Placement from = TopologyOptions.place(terminal, before.topology());
+        Placement to = TopologyOptions.place(terminal, after.topology());
+        try (OutputFiles files = files()) {
+            KeyCounts counts = keys == null ? null : KeyCounts.of(keys, files.of("--cold"), terminal, from, to);
+            Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
+            PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
+            PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
+            PlanReport report = Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed));
+            writeDrafts(files, report, movement, after.topology());
+            if (apply.allows(report)) {
+                ApplyOptions.apply(Objects.requireNonNull(origin()), before.topology(), after.topology(), written::add);
+            }
+            files.commit();
+            wrote(cold, Wording.plural(counts == null ? 0 : counts.moved(), "cold key"));
+            wrote(html, "the page");
+            wrote(save, "the topology of epoch " + after.topology().epoch());
+            return report;
+        }
+    }
+
+    private void wrote(@Nullable Path file, String what) {
+        if (file != null) {
+            written.add("wrote " + what + " to " + file);
+        }
+    }
+
+    private void print(PlanReport report) {
+        try {
+            if (json) {
+                PlanJson.print(report, terminal);
+                terminal.out().flush();
+                written.forEach(terminal::tell);
+            } else {
+                new PlanText(report, terminal).print();
+                written.forEach(terminal::line);
+                terminal.out().flush();
+            }
+        } catch (Output.ReaderGone e) {
+            written.forEach(terminal::tell); // and the exit code still tells whether the plan was applied
+        }
+    }
+
+    /** Prints the warning, if there is one, and gives the exit code. */
+    private int finish(PlanReport report) {
+        if (report.warning() == null) {
+            return Exit.FINE;
+        }
+        terminal.warn(report.warning());
+        if (apply.allows(report)) {
+            return Exit.FINE;
+        }
+        if (apply.isGiven()) {
+            terminal.warn("not applied because of this warning: add --force to accept it; " + origin() + " is unchanged");
+        }
+        return Exit.FOUND;
+    }
+
+    /** The file that the topology before comes from; null for {@code --nodes}. */
+    private @Nullable Path origin() {
+        return documents.isEmpty() ? topology.file() : documents.get(0);
+    }
+
     private OutputFiles files() {
-        List<Path> topologies = new ArrayList<>(documents);
-        Stream.of(topology.file()).filter(Objects::nonNull).forEach(topologies::add);
-        List<Path> listed = Stream.of(keys).filter(Objects::nonNull).toList();
-        List<Path> inputs = Stream.concat(topologies.stream(), listed.stream()).toList();
+        Path origin = origin();
+        if (save != null && origin != null && OutputFiles.isSame(origin, save)) {
+            throw new Fault("--save names " + save + ", which is read: use --apply to change it; nothing was written");
+        }
+        List<Path> inputs = new ArrayList<>(documents);
+        Stream.of(topology.file(), keys).filter(Objects::nonNull).forEach(inputs::add);
         Map<String, @Nullable Path> asked = new LinkedHashMap<>();
         asked.put("--cold", cold);
         asked.put("--html", html);
@@ -137,16 +199,15 @@ public final class PlanCommand implements Callable<Integer> {
         return new OutputFiles(inputs, asked, List.of("--cold", "--save"));
     }
 
-    private void write(OutputFiles files, Plan plan, PlanText text) {
+    private void writeDrafts(OutputFiles files, PlanReport report, Movement movement, Topology after) {
         FileTarget page = files.of("--html");
         if (page != null) {
-            page.write(new PlanPage(plan, text).html());
+            page.write(new PlanPage(report).html(movement));
         }
         FileTarget document = files.of("--save");
         if (document != null && save != null) {
-            document.write(TopologyDocument.write(plan.after().topology(), formatOf(save)));
+            document.write(TopologyDocument.write(after, formatOf(save)));
         }
-        files.commit();
     }
 
     private static DocumentFormat formatOf(Path file) {
@@ -185,14 +246,5 @@ public final class PlanCommand implements Callable<Integer> {
             return counts.movement();
         }
         return Movement.of(before, after);
-    }
-
-    private int warn(Plan plan) {
-        String warning = plan.warning();
-        if (warning == null) {
-            return Exit.FINE;
-        }
-        terminal.error().println(terminal.errorScreen() ? terminal.warning(warning) : warning);
-        return Exit.FOUND;
     }
 }

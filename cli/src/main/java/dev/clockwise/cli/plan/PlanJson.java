@@ -1,101 +1,72 @@
 package dev.clockwise.cli.plan;
 
-import dev.clockwise.Arc;
-import dev.clockwise.Balance;
 import dev.clockwise.CopyMovement;
-import dev.clockwise.Flow;
-import dev.clockwise.Movement;
 import dev.clockwise.Share;
-import dev.clockwise.Topology;
-import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.plan.PlanReport.Amount;
+import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
-import java.util.Iterator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A plan as one JSON document. */
+/** Prints a {@link PlanReport} as one JSON document. */
 final class PlanJson {
 
-    private final Plan plan;
+    private final PlanReport report;
     private final Json json;
 
-    private PlanJson(Plan plan, Json json) {
-        this.plan = plan;
+    private PlanJson(PlanReport report, Json json) {
+        this.report = report;
         this.json = json;
     }
 
-    static void print(Plan plan, Terminal terminal) {
+    static void print(PlanReport report, Terminal terminal) {
         try (Json json = new Json(terminal.out())) {
-            json.object(new PlanJson(plan, json)::body);
+            json.object(new PlanJson(report, json)::body);
         }
     }
 
     private void body() {
-        side("before", plan.before(), plan.balanceBefore());
-        side("after", plan.after(), plan.balanceAfter());
+        side("before", report.before());
+        side("after", report.after());
         json.array(
                 "changes",
-                plan.changes(),
+                report.changes().all(),
                 change -> json.object(() -> json.text("id", change.subject())
                         .text("change", change.attribute())
                         .text("from", change.from())
                         .text("to", change.to())));
-        Movement movement = plan.movement();
-        KeyCounts counts = plan.counts();
-        json.object("moved", () -> moved(movement, counts));
-        json.object("ideal", () -> json.share(movement.ideal()));
-        modulo(plan.modulo(), counts);
-        json.object(
-                "needless",
-                () -> json.share(movement.needless()).count("keys", counts == null ? null : counts.needless()));
-        Iterator<@Nullable Long> keys = plan.keysOfFlows().iterator();
-        json.array("flows", movement.flows(), flow -> flow(flow, keys.next()));
-        List<Arc> arcs = movement.arcs();
-        json.count(
-                "arcs",
-                arcs.isEmpty() ? null : arcs.stream().filter(Arc::isMoved).count());
-        copies(plan.copies());
-    }
-
-    private void side(String name, NamedTopology side, Balance balance) {
-        Topology topology = side.topology();
-        json.object(
-                name,
-                () -> json.text("name", side.name())
-                        .number("epoch", topology.epoch())
-                        .number("nodes", topology.nodes().size())
-                        .text("rule", topology.rule().type())
-                        .number("maxOverMean", balance.maxOverMean().toDouble())
-                        .number("minOverMean", balance.minOverMean().toDouble())
-                        .text(
-                                "placementFingerprint",
-                                topology.placementFingerprint().toString())
-                        .text(
-                                "documentFingerprint",
-                                topology.documentFingerprint().toString()));
-    }
-
-    private void modulo(@Nullable Share modulo, @Nullable KeyCounts counts) {
+        json.object("moved", () -> amount(report.moved())
+                .count("ofKeys", report.keys() == 0 ? null : report.keys())
+                .text("method", report.method().toString()));
+        part("ideal", report.ideal());
+        Amount modulo = report.modulo();
         if (modulo == null) {
             json.nothing("modulo");
         } else {
-            json.object("modulo", () -> json.share(modulo).count("keys", counts == null ? null : counts.modulo()));
+            json.object("modulo", () -> amount(modulo));
         }
+        json.object("needless", () -> amount(report.needless()));
+        json.array("flows", report.flows(), flow -> json.object(() -> {
+            json.node("from", flow.from()).node("to", flow.to());
+            amount(flow.amount());
+        }));
+        json.count("arcs", report.arcs() == 0 ? null : report.movedArcs());
+        copies(report.copies());
     }
 
-    private void moved(Movement movement, @Nullable KeyCounts counts) {
-        json.share(movement.moved())
-                .count("keys", counts == null ? null : counts.moved())
-                .count("ofKeys", counts == null ? null : counts.keys())
-                .text("method", movement.method().toString());
+    private void side(String name, Side side) {
+        json.object(name, () -> json.text("name", side.name())
+                .number("epoch", side.epoch())
+                .number("nodes", side.nodes())
+                .text("rule", side.rule())
+                .number("maxOverMean", side.maxOverMean().toDouble())
+                .number("minOverMean", side.minOverMean().toDouble())
+                .text("placementFingerprint", side.placementFingerprint())
+                .text("documentFingerprint", side.documentFingerprint()));
     }
 
-    private void flow(Flow flow, @Nullable Long keys) {
-        json.object(() -> json.node("from", flow.from())
-                .node("to", flow.to())
-                .share(flow.share())
-                .count("keys", keys));
+    private Json amount(Amount amount) {
+        return json.share(amount.share()).count("keys", amount.keys());
     }
 
     private void copies(@Nullable CopyMovement copies) {

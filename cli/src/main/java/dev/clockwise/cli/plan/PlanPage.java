@@ -1,15 +1,15 @@
 package dev.clockwise.cli.plan;
 
-import dev.clockwise.Balance;
 import dev.clockwise.CopyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Share;
-import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.plan.PlanReport.Amount;
+import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Table;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.server.page.Frame;
 import dev.clockwise.server.page.PageFiles;
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Wording;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -17,26 +17,24 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A plan as one HTML file: the frame that is drawn, and the figures of the text in tables. */
+/** Renders a {@link PlanReport} as one HTML file: a drawing of the movement, and the figures in tables. */
 final class PlanPage {
 
     /** Four arcs to a degree. More would look like noise. */
     private static final int MOST_ARCS = 1_440;
 
-    private final Plan plan;
-    private final PlanText text;
+    private final PlanReport report;
 
-    PlanPage(Plan plan, PlanText text) {
-        this.plan = plan;
-        this.text = text;
+    PlanPage(PlanReport report) {
+        this.report = report;
     }
 
-    String html() {
+    String html(Movement drawn) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Json json = new Json(out)) {
-            json.object(() -> json.object("frame", () -> new Frame(plan.movement(), MOST_ARCS).write(json))
-                    .array("changes", text.changes(), json::text)
-                    .text("warning", plan.warning())
+            json.object(() -> json.object("frame", () -> new Frame(drawn, MOST_ARCS).write(json))
+                    .array("changes", report.changes().sentences(), json::text)
+                    .text("warning", report.warning())
                     .array(
                             "tables",
                             List.copyOf(tables().entrySet()),
@@ -52,20 +50,19 @@ final class PlanPage {
         Map<String, Table> tables = new LinkedHashMap<>();
         tables.put("How much moves", amount());
         tables.put("Before and after", sides());
-        if (!plan.movement().flows().isEmpty()) {
-            tables.put("From where to where", text.flows());
+        if (!report.flows().isEmpty()) {
+            tables.put("From where to where", PlanTables.flows(report));
         }
-        tables.put("What changes", list("CHANGE", text.changes()));
-        CopyMovement copies = plan.copies();
+        tables.put("What changes", list("CHANGE", report.changes().sentences()));
+        CopyMovement copies = report.copies();
         if (copies != null) {
-            tables.put(PlanText.copiesTitle(copies), PlanText.copies(copies).note(PlanText.copiesInAll(copies)));
+            tables.put(PlanTables.copiesTitle(copies), PlanTables.copies(copies).note(PlanTables.copiesInAll(copies)));
         }
-        KeyCounts counts = plan.counts();
-        if (counts != null && counts.moved() > 0) {
+        if (!report.coldKeys().isEmpty()) {
             tables.put(
                     "Cold after the change",
-                    list("KEY", counts.examples())
-                            .note(PlanText.moreCold(counts).strip()));
+                    list("KEY", report.coldKeys())
+                            .note(PlanTables.moreCold(report).strip()));
         }
         return tables;
     }
@@ -77,40 +74,34 @@ final class PlanPage {
     }
 
     private Table amount() {
-        Movement movement = plan.movement();
-        KeyCounts counts = plan.counts();
         Table table = new Table("WHAT", "METHOD", ">SHARE");
-        table.row("this change", movement.method().toString(), movement.moved().toPercent(1));
-        counted(table, "this change", counts == null ? null : counts.moved());
-        if (!plan.isRuleChange()) {
-            table.row("the ideal", "exact", movement.ideal().toPercent(1));
-            Share modulo = plan.modulo();
+        addRows(table, "this change", report.moved().share().toPercent(1), report.moved().keys());
+        if (!report.changes().ofRule()) {
+            table.row("the ideal", "exact", report.ideal().toPercent(1));
+            Amount modulo = report.modulo();
             if (modulo != null) {
-                table.row("modulo", movement.method().toString(), modulo.toPercent(1));
+                addRows(table, "modulo", modulo.share().toPercent(1), modulo.keys());
             }
-            counted(table, "modulo", counts == null ? null : counts.modulo());
         }
-        if (!movement.needless().isZero()) {
-            table.row("needless", movement.method().toString(), Text.percent(movement.needless()));
-            counted(table, "needless", counts == null ? null : counts.needless());
+        Amount needless = report.needless();
+        if (!needless.share().isZero()) {
+            addRows(table, "needless", Wording.percent(needless.share()), needless.keys());
         }
-        return table.note(text.arcs());
+        return table.note(PlanTables.arcs(report));
     }
 
-    private void counted(Table table, String what, @Nullable Long keys) {
-        KeyCounts counts = plan.counts();
-        if (counts != null && keys != null) {
-            table.row(
-                    what,
-                    "counted: " + Text.count(keys) + " of " + Text.plural(counts.keys(), "key"),
-                    Share.of(keys, counts.keys()).toPercent(1));
+    private void addRows(Table table, String what, String percent, @Nullable Long keys) {
+        table.row(what, report.method().toString(), percent);
+        if (keys != null) {
+            String counted = "counted: " + Wording.count(keys) + " of " + Wording.plural(report.keys(), "key");
+            table.row(what, counted, Share.of(keys, report.keys()).toPercent(1));
         }
     }
 
     private Table sides() {
         List<String> names = List.of("topology", "epoch", "nodes", "rule", "max/mean", "min/mean");
-        List<String> before = side(plan.before(), plan.balanceBefore());
-        List<String> after = side(plan.after(), plan.balanceAfter());
+        List<String> before = side(report.before());
+        List<String> after = side(report.after());
         Table table = new Table("WHAT", ">BEFORE", ">AFTER");
         for (int i = 0; i < names.size(); i++) {
             table.row(names.get(i), before.get(i), after.get(i));
@@ -118,13 +109,13 @@ final class PlanPage {
         return table;
     }
 
-    private static List<String> side(NamedTopology side, Balance balance) {
+    private static List<String> side(Side side) {
         return List.of(
-                Text.plain(side.name()),
-                Long.toString(side.topology().epoch()),
-                Text.count(side.topology().nodes().size()),
-                side.topology().rule().type(),
-                Text.ratio(balance.maxOverMean().toDouble()),
-                Text.ratio(balance.minOverMean().toDouble()));
+                side.name(),
+                Long.toString(side.epoch()),
+                Wording.count(side.nodes()),
+                side.rule(),
+                Wording.ratio(side.maxOverMean()),
+                Wording.ratio(side.minOverMean()));
     }
 }

@@ -1,9 +1,11 @@
 package dev.clockwise.cli.terminal;
 
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Rows of cells under headings, columns aligned: numbers to the right, text to the left. Not safe for several threads.
@@ -17,13 +19,14 @@ public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
-    /** A table of these columns; a heading that starts with {@code >} is aligned to the right. */
+    /** A heading that starts with {@code >} is aligned to the right. A last column without a heading holds bars. */
     public Table(String... headings) {
         this.headings = List.of(headings);
     }
 
+    /** Adds a row. Its cells are escaped here, because that changes their width. */
     public void row(String... cells) {
-        rows.add(List.of(cells));
+        rows.add(Stream.of(cells).map(Wording::plain).toList());
     }
 
     /** Adds a line below the rows, unless it is empty. */
@@ -61,9 +64,13 @@ public final class Table {
         for (int c = 0; c < columns; c++) {
             names.add(heading(c));
         }
-        terminal.out().line(terminal.dim(line(names, widths)));
-        rows.forEach(row -> terminal.out().line(line(row, widths)));
-        notes.forEach(terminal.out()::line);
+        terminal.line(Styled.dim(line(names, widths)));
+        for (List<String> row : rows) {
+            String line = line(row, widths);
+            String bar = heading(columns - 1).isEmpty() ? row.get(columns - 1) : "";
+            terminal.line(line.substring(0, line.length() - bar.length()), Styled.bar(bar));
+        }
+        notes.forEach(terminal::line);
     }
 
     private int[] widths() {

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.terminal;
 
+import dev.clockwise.topology.text.Wording;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,6 +77,33 @@ public record Terminal(
     private static int columns(@Nullable String text) {
         boolean number = text != null && text.matches("[1-9][0-9]{1,3}");
         return number ? Math.max(40, Integer.parseInt(text)) : DEFAULT_COLUMNS;
+    }
+
+    /**
+     * Prints a line for people on standard output. Each part is text or {@link Styled}. Control characters are escaped
+     * here, so no id or key can steer the terminal.
+     */
+    public void line(Object... parts) {
+        for (Object part : parts) {
+            out.print(shown(part, screen));
+        }
+        out.write('\n');
+    }
+
+    /** Prints an escaped line on standard error. */
+    public void tell(String text) {
+        error.println(shown(text, errorScreen));
+    }
+
+    /** Prints an escaped line on standard error, in the colour of warnings. */
+    public void warn(String text) {
+        error.println(shown(Styled.warning(text), errorScreen));
+    }
+
+    private static String shown(Object part, boolean onScreen) {
+        String text = Wording.plain(part.toString());
+        boolean coloured = onScreen && !text.isEmpty() && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
+        return coloured && part instanceof Styled styled ? "\u001b[" + styled.code() + "m" + text + "\u001b[0m" : text;
     }
 
     private boolean coloured() {

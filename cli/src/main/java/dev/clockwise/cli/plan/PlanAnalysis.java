@@ -1,0 +1,105 @@
+package dev.clockwise.cli.plan;
+
+import dev.clockwise.Arc;
+import dev.clockwise.Balance;
+import dev.clockwise.Flow;
+import dev.clockwise.Movement;
+import dev.clockwise.Placement;
+import dev.clockwise.PlacementRule;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.plan.PlanReport.Amount;
+import dev.clockwise.cli.plan.PlanReport.CountedFlow;
+import dev.clockwise.cli.plan.PlanReport.Side;
+import dev.clockwise.placement.Spans;
+import dev.clockwise.topology.text.Wording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Works out a {@link PlanReport} from a movement. All decisions about a plan are made here. */
+final class PlanAnalysis {
+
+    private final Movement movement;
+    private final @Nullable KeyCounts counts;
+    private final PlanReport.Changes changes;
+
+    PlanAnalysis(Movement movement, @Nullable KeyCounts counts, PlanReport.Changes changes) {
+        this.movement = movement;
+        this.counts = counts;
+        this.changes = changes;
+    }
+
+    PlanReport report(NamedTopology before, NamedTopology after, int copies) {
+        return new PlanReport(
+                side(before, movement.before()),
+                side(after, movement.after()),
+                changes,
+                movement.method(),
+                new Amount(movement.moved(), counts == null ? null : counts.moved()),
+                movement.ideal(),
+                movement.modulo().map(share -> new Amount(share, counts == null ? null : counts.modulo())).orElse(null),
+                new Amount(movement.needless(), counts == null ? null : counts.needless()),
+                flows(),
+                movement.arcs().size(),
+                movement.arcs().stream().filter(Arc::isMoved).count(),
+                copies > 1 && hasArcs() ? movement.copies(copies) : null,
+                counts == null ? 0 : counts.keys(),
+                counts == null ? List.of() : counts.examples(),
+                warning());
+    }
+
+    private static Side side(NamedTopology named, Placement placement) {
+        Topology topology = named.topology();
+        Balance balance = Balance.of(placement);
+        return new Side(named.name(), topology.epoch(), topology.nodes().size(), topology.rule().type(),
+                balance.maxOverMean(), balance.minOverMean(),
+                topology.placementFingerprint().toString(), topology.documentFingerprint().toString());
+    }
+
+    private boolean hasArcs() {
+        return Movement.isExact(movement.before(), movement.after())
+                && movement.before().ownership() instanceof Spans
+                && movement.after().ownership() instanceof Spans;
+    }
+
+    private List<CountedFlow> flows() {
+        Map<List<String>, Long> byPair = counts == null ? Map.of() : counts.byPair();
+        List<CountedFlow> flows = new ArrayList<>();
+        for (Flow flow : movement.flows()) {
+            Long keys = counts == null ? null : byPair.getOrDefault(KeyCounts.pair(flow), 0L);
+            flows.add(new CountedFlow(flow.from(), flow.to(), new Amount(flow.share(), keys)));
+        }
+        return flows;
+    }
+
+    private @Nullable String warning() {
+        if (!hasOwners(movement.after()) && hasOwners(movement.before())) {
+            return "warning: no node of positive weight is left, so no key has an owner";
+        }
+        return movement.needless().isZero() ? null : needlessWarning();
+    }
+
+    private static boolean hasOwners(Placement placement) {
+        return !placement.ownership().nodes().isEmpty();
+    }
+
+    private String needlessWarning() {
+        String keys = counts == null ? "" : ", " + Wording.count(counts.needless()) + " of the keys counted";
+        return "warning: " + Wording.percent(movement.needless()) + " of keys move between nodes that did not change ("
+                + movement.method() + keys + "): " + whyNeedless();
+    }
+
+    private String whyNeedless() {
+        PlacementRule was = movement.before().topology().rule();
+        PlacementRule is = movement.after().topology().rule();
+        if (!movement.before().keyHash().equals(movement.after().keyHash())) {
+            return "the key hash changes";
+        }
+        if (was.isPlanned() && was.type().equals(is.type())) {
+            return changes.byOptions() ? "the planner evens what was not even by weight and zone, in whole slots where there are slots" : "the " + TopologyChanges.pointWord(is) + " that the documents give them differ";
+        }
+        return was.equals(is) ? "the rule " + is.type() + " does not keep them in place" : "the rule changes";
+    }
+}

@@ -1,0 +1,163 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@EnabledOnOs({OS.LINUX, OS.MAC})
+class PlanApplyTest {
+
+    private static final String TWO = "clockwise: 1\nepoch: 4\nnodes: [{ id: a }, { id: b }]\n";
+    private static final String MODULO = TWO + "placement: { type: modulo }\n";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private Path file(String text) throws IOException {
+        return Files.writeString(folder.resolve("t.yaml"), text);
+    }
+
+    private static String[] applying(String options) {
+        return ("plan --apply " + options).split(" ", -1);
+    }
+
+    private static CommandRun apply(String options) {
+        return CommandRun.of(applying(options));
+    }
+
+    private static void assertRefused(CommandRun run, String why) {
+        assertThat(run.code()).isEqualTo(Exit.FAULT);
+        assertThat(run.out()).isEmpty();
+        assertThat(run.err()).hasLineCount(1).contains(why);
+    }
+
+    @Test
+    void theFileGetsTheNextEpochAndKeepsItsRights() throws IOException {
+        Path file = Files.setPosixFilePermissions(file(TWO), PosixFilePermissions.fromString("rw-r-----"));
+        Topology before = TopologyDocument.read(file);
+        CommandRun run = apply("-t " + file + " --add c");
+        assertThat(run.code()).isZero();
+        assertThat(run.err()).isEmpty();
+        assertThat(run.lines()).endsWith("applied: " + file + " is now at epoch 5");
+        assertThat(TopologyDocument.read(file)).isEqualTo(before.plus(Node.of("c")));
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+    }
+
+    @Test
+    void commentsSurviveInAHiddenCopy() throws IOException {
+        Path old = folder.resolve("t.yaml.epoch-4");
+        assertThat(apply("-t " + file("# call Ana first\n" + TWO) + " --add c").text()).contains("the old text is in " + old);
+        assertThat(old).hasContent("# call Ana first\n" + TWO);
+        assertThat(Files.getPosixFilePermissions(old)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void noChangeWritesNothing() throws IOException {
+        Path file = file(TWO);
+        CommandRun run = apply("-t " + file + " --weight a=1");
+        assertThat(run.code()).isZero();
+        assertThat(run.lines()).endsWith("nothing to apply: " + file + " stays at epoch 4");
+        assertThat(file).hasContent(TWO);
+    }
+
+    @Test
+    void aWarningNeedsForce() throws IOException {
+        Path file = file(MODULO);
+        CommandRun run = apply("-t " + file + " --add c");
+        assertThat(run.code()).isEqualTo(Exit.FOUND);
+        assertThat(run.err()).contains("not applied", "--force");
+        assertThat(file).hasContent(MODULO);
+        assertThat(apply("-t " + file + " --add c --force").code()).isZero();
+        assertThat(TopologyDocument.read(file).nodes()).hasSize(3);
+    }
+
+    @Test
+    void whatCannotBeAppliedIsRefused() throws IOException {
+        Path file = file(TWO);
+        assertRefused(apply("--nodes a --add b"), "(was --nodes)");
+        assertRefused(apply("-t " + file + " --remove a --weight b=0 --force"), "none would be left");
+        assertRefused(apply("-t " + file + " --add c --html " + folder), "it is a directory");
+        assertRefused(CommandRun.of("plan", "--nodes", "a", "--add", "b", "--force"), "goes with --apply");
+        Files.createDirectory(folder.resolve(".t.yaml.lock"));
+        assertRefused(apply("-t " + file + " --add c"), "cannot be replaced");
+        assertThat(file).hasContent(TWO);
+    }
+
+    @Test
+    void ofTwoDocumentsForOneEpochOnlyTheFirstIsApplied() throws IOException {
+        Path file = file(TWO);
+        String next = TWO.replace("4", "5");
+        Path first = Files.writeString(folder.resolve("first.yaml"), next.replace("b", "c"));
+        Path second = Files.writeString(folder.resolve("second.yaml"), next.replace("b", "d"));
+        assertThat(apply(file + " " + first).code()).isZero();
+        assertThat(apply(file + " " + first).text()).contains("nothing to apply");
+        assertRefused(apply(file + " " + second), "AFTER must have epoch 6");
+        assertThat(TopologyDocument.read(file)).isEqualTo(TopologyDocument.read(first));
+    }
+
+    /** The keys come through a pipe, so the test knows when the command has read the topology. */
+    @ParameterizedTest
+    @ValueSource(strings = {"4", "5"})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aChangeBySomeoneElseIsNotLost(String epoch) throws Exception {
+        Path file = file(TWO);
+        Path pipe = folder.resolve("keys");
+        Path page = folder.resolve("plan.html");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        FutureTask<CommandRun> run = new FutureTask<>(() -> apply("-t " + file + " --add c --keys " + pipe + " --html " + page));
+        new Thread(run).start();
+        String other = TWO.replace("4", epoch).replace("b", "z");
+        try (OutputStream keys = Files.newOutputStream(pipe)) {
+            file(other);
+            keys.write('k');
+        }
+        assertRefused(run.get(), "changed by someone else (read at epoch 4, now at epoch " + epoch + ")");
+        assertThat(file).hasContent(other);
+        assertThat(page).doesNotExist();
+    }
+
+    @Test
+    void brokenOutputDoesNotHideWhatHappened() throws IOException {
+        for (String why : List.of("Broken pipe", "No space left on device")) {
+            assertThat(CommandRun.withBrokenOutput(why, applying("-t " + file(TWO) + " --add c")).err()).startsWith("applied: ");
+        }
+        assertThat(CommandRun.withBrokenOutput("Broken pipe", applying("-t " + file(MODULO) + " --add c")).code())
+                .isEqualTo(Exit.FOUND);
+    }
+
+    @Test
+    void eachWrittenFileIsNamedButNotInsideJson() throws IOException {
+        Files.writeString(folder.resolve("keys"), "k\n");
+        String options = "-t @/t.yaml --remove a --remove b --add c --keys @/keys --cold @/cold --html @/page --save @/next"
+                .replace("@", folder.toString());
+        String told = """
+                applied: @/t.yaml is now at epoch 5
+                wrote 1 cold key to @/cold
+                wrote the page to @/page
+                wrote the topology of epoch 5 to @/next
+                """.replace("@", folder.toString());
+        file(TWO);
+        assertThat(apply(options).text()).endsWith(told);
+        file(TWO);
+        CommandRun run = apply(options + " --json");
+        assertThat(run.err()).isEqualTo(told);
+        assertThat(run.jsonLines()).hasSize(1);
+    }
+}
