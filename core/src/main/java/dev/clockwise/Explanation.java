@@ -1,13 +1,16 @@
 package dev.clockwise;
 
 import dev.clockwise.hash.PositionHash;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The whole way from a key to its copies: hash, position, the places visited and what became of each, and the list.
  *
- * <p>Made by {@link Placement#explain}; worked out from the rule afresh, not from the lookup table. Immutable, except
+ * <p>Made by {@link Placement#explain}. Immutable, except
  * that the arrays are the caller's own.
  *
  * @param topology the topology asked
@@ -54,4 +57,23 @@ public record Explanation(
      *     them next, in this order
      */
     public record Step(@Nullable Position position, Node node, String name, Verdict verdict, List<String> beaten) {}
+
+    /** The way for people: one line for the key, then one for each place visited. */
+    @Override
+    public String toString() {
+        List<String> asked = new ArrayList<>();
+        if (key != null) {
+            asked.add("key " + Node.quoted(new String(key, StandardCharsets.UTF_8)));
+        }
+        if (position != null) {
+            asked.add("position " + keyHash.space().format(position));
+        }
+        StringBuilder text = new StringBuilder(String.join(" at ", asked) + " belongs to " + rule);
+        for (Step step : walk) {
+            String verdict = step.verdict.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            String at = step.position == null ? "" : " at " + keyHash.space().format(step.position);
+            text.append("\n  " + step.node.id() + ": " + verdict + " (" + step.name + at + ")");
+        }
+        return walk.isEmpty() ? text + "\n  no owner" : text.toString();
+    }
 }

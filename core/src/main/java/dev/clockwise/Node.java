@@ -1,6 +1,7 @@
 package dev.clockwise;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * attributes.
  *
  * <p>Changing an attribute makes another node with the same id: {@code Node.of("cache-1").withWeight("2.5")}. Two nodes
- * are equal when the id and every attribute are. Immutable and safe for any thread.
+ * are equal when the id and every attribute are. So <b>key your maps by {@link #id()}</b>: a {@code Map<Node, …>} does not
+ * find a node after its weight, zone or address has changed. Immutable and safe for any thread.
  */
 public final class Node {
 
@@ -109,6 +111,14 @@ public final class Node {
             throw new IllegalArgumentException(
                     "weight of node " + quoted(id) + " must be a decimal number (was \"" + weight + "\")", e);
         }
+    }
+
+    /** This node with a weight rounded to {@value #MAX_WEIGHT_DECIMALS} decimals; see {@link #withWeight(BigDecimal)}. */
+    public Node withWeight(double weight) {
+        // Rounding must not drain a node. The text of such a weight is refused, unless it is 0.
+        return weight >= 1e-9 && weight <= MAX_WEIGHT.doubleValue()
+                ? withWeight(BigDecimal.valueOf(weight).setScale(MAX_WEIGHT_DECIMALS, RoundingMode.HALF_UP))
+                : withWeight(Double.toString(weight));
     }
 
     /** This node with a whole weight; see {@link #withWeight(BigDecimal)}. */

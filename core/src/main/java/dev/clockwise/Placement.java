@@ -8,6 +8,7 @@ import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Ownership;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
 
 /**
  * The function from a key to its owner and to its preference list, for one topology.
@@ -24,6 +25,7 @@ import java.util.Arrays;
  * <pre>{@code
  * Placement ring = Placement.ring("cache-1", "cache-2", "cache-3");
  * Node owner = ring.owner("user:42");
+ * Client client = clients.get(owner.id()); // key maps by id: a Node changes with its weight
  * List<Node> copies = ring.owners("user:42", 3);
  * }</pre>
  */
@@ -44,6 +46,11 @@ public interface Placement {
      */
     static Placement ring(String... ids) {
         return ring(Arrays.stream(ids).map(Node::of).toArray(Node[]::new));
+    }
+
+    /** A native ring over nodes with these ids; see {@link #ring(String...)}. */
+    static Placement ring(Collection<String> ids) {
+        return ring(ids.toArray(String[]::new));
     }
 
     /** A native ring, version 1, over these nodes; see {@link #ring(String...)}. */
@@ -129,6 +136,16 @@ public interface Placement {
      * @throws IllegalArgumentException if {@code copies} is negative
      */
     PreferenceList owners(byte[] bytes, int offset, int length, int copies);
+
+    /** The preference list of a key, with as many copies as the topology has {@linkplain Topology#replicas replicas}. */
+    default PreferenceList owners(byte[] key) {
+        return owners(key, topology().replicas());
+    }
+
+    /** The preference list of a text key; see {@link #owners(byte[])}. */
+    default PreferenceList owners(String key) {
+        return owners(key, topology().replicas());
+    }
 
     /** The preference list of a key; see {@link #owners(byte[], int, int, int)}. */
     default PreferenceList owners(byte[] key, int copies) {

@@ -139,8 +139,14 @@ public final class Share implements Comparable<Share> {
     }
 
     /** {@code "n/d"}, unreduced. */
+    public String toFraction() {
+        return numerator + "/" + denominator;
+    }
+
+    /** A percentage with up to four significant digits, such as {@code 33.33 %}. {@link #toFraction} is exact. */
     @Override
     public String toString() {
-        return numerator + "/" + denominator;
+        BigDecimal value = new BigDecimal(numerator).divide(new BigDecimal(denominator), new MathContext(4));
+        return value.movePointRight(2).stripTrailingZeros().toPlainString() + " %";
     }
 }

@@ -78,8 +78,13 @@ public record Space(BigInteger size) {
         return Position.of(value.mod(size));
     }
 
-    /** Hexadecimal, padded to this space's width, such as {@code 0x00ff} in a space of 2^16. */
+    /** A position for people: decimal in a space of up to a million positions, else {@link #hex}. */
     public String format(Position position) {
+        return size.compareTo(BigInteger.valueOf(1_000_000)) <= 0 ? position.toBigInteger().toString() : hex(position);
+    }
+
+    /** Hexadecimal, padded to this space's width, such as {@code 0x00ff} in a space of 2^16. */
+    public String hex(Position position) {
         int digits = Math.max(1, (last().toBigInteger().bitLength() + 3) / 4);
         String hex = position.toBigInteger().toString(16);
         return "0x" + "0".repeat(Math.max(0, digits - hex.length())) + hex;

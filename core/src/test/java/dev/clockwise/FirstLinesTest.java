@@ -1,6 +1,7 @@
 package dev.clockwise;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
@@ -8,6 +9,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What the documentation shows first works as it says. */
@@ -43,5 +45,51 @@ class FirstLinesTest {
     @Test
     void anAttributeMakesAnotherNodeOfTheSameId() {
         assertThat(Node.of("cache-1").withWeight("2.5").weight()).isEqualTo("2.5");
+    }
+
+    @Test
+    void aRingIsMadeOfAnyCollectionOfIds() {
+        assertThat(Placement.ring(Set.of("b", "a")).topology()).isEqualTo(Placement.ring("a", "b").topology());
+    }
+
+    @Test
+    void aWeightMayBeADouble() {
+        Node node = Node.of("a");
+        assertThat(node.withWeight(0.1 + 0.2)).isEqualTo(node.withWeight("0.3"));
+        assertThat(node.withWeight(2.0 / 3)).isEqualTo(node.withWeight("0.666666667"));
+        assertThat(node.withWeight(0.0)).isEqualTo(node.withWeight(0));
+        for (double bad : new double[] {Double.NaN, Double.POSITIVE_INFINITY, -1, 1e-12, -1e-12, 1e300}) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> node.withWeight(bad))
+                    .withMessageStartingWith("weight of node \"a\" must be");
+        }
+    }
+
+    @Test
+    void theTopologyTellsHowManyOwnersAKeyHas() {
+        Placement ring = Placement.of(Placement.ring("a", "b", "c").topology().withReplicas(2));
+        assertThat(ring.owners("k")).isEqualTo(ring.owners("k", 2)).isEqualTo(ring.owners(new byte[] {'k'}));
+    }
+
+    @Test
+    void aShareIsPrintedForPeople() {
+        assertThat(Share.of(1, 3)).hasToString("33.33 %");
+        assertThat(Share.of(2, 2)).hasToString("100 %");
+        assertThat(Share.of(1, 1_000_000)).hasToString("0.0001 %");
+        assertThat(Share.ZERO).hasToString("0 %");
+    }
+
+    @Test
+    void anExplanationIsPrintedForPeopleAndASmallRingInDecimal() {
+        Placement ring = Placement.of(Topology.of(
+                RingRule.TOKENS.withSpace(Space.modulus(100)),
+                Node.of("a").withPoints(List.of(Position.of(20), Position.of(30))),
+                Node.of("b").withPoints(List.of(Position.of(70)))));
+        assertThat(ring.explainAt(Position.of(12), 2)).hasToString("""
+                position 12 belongs to the first point at or after it
+                  a: owner (a point 0 at 20)
+                  a: same node (a point 1 at 30)
+                  b: copy (b point 0 at 70)""");
+        assertThat(ring.explain("user:42", 1).toString()).startsWith("key \"user:42\" at position ");
     }
 }

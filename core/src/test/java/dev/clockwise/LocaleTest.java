@@ -23,7 +23,7 @@ class LocaleTest {
                 Balance.of(ring).toString(),
                 Movement.between(ring, ring.minus("b")).toString(),
                 Share.of(1234567, 1000).toPercent(2),
-                Space.bits(16).format(Position.of(10)),
+                Space.bits(16).hex(Position.of(10)),
                 List.of(Boundary.values()).toString(),
                 List.of(Tie.values()).toString(),
                 List.of(Method.values()).toString(),

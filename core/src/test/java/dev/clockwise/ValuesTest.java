@@ -118,10 +118,10 @@ class ValuesTest {
 
         @Test
         void formatToTheirWidth() {
-            assertThat(Space.bits(16).format(Position.of(255))).isEqualTo("0x00ff");
-            assertThat(Space.BITS_64.format(Position.of(-1L))).isEqualTo("0xffffffffffffffff");
-            assertThat(Space.modulus(100).format(Position.of(7))).isEqualTo("0x07");
-            assertThat(Space.bits(0).format(Position.of(0))).isEqualTo("0x0");
+            assertThat(Space.bits(16).hex(Position.of(255))).isEqualTo("0x00ff");
+            assertThat(Space.BITS_64.hex(Position.of(-1L))).isEqualTo("0xffffffffffffffff");
+            assertThat(Space.modulus(100).hex(Position.of(7))).isEqualTo("0x07");
+            assertThat(Space.bits(0).hex(Position.of(0))).isEqualTo("0x0");
         }
 
         @ParameterizedTest
@@ -187,10 +187,10 @@ class ValuesTest {
 
         @Test
         void keepTheirTerms() {
-            assertThat(Share.of(2, 4)).isEqualTo(Share.of(1, 2)).hasToString("2/4");
-            assertThat(Share.of(2, 4).plus(Share.of(1, 4))).hasToString("3/4");
-            assertThat(Share.of(2, 4).plus(Share.ZERO)).hasToString("2/4");
-            assertThat(Share.ZERO.plus(Share.of(2, 4))).hasToString("2/4");
+            assertThat(Share.of(2, 4)).isEqualTo(Share.of(1, 2)).returns("2/4", Share::toFraction);
+            assertThat(Share.of(2, 4).plus(Share.of(1, 4))).returns("3/4", Share::toFraction);
+            assertThat(Share.of(2, 4).plus(Share.ZERO)).returns("2/4", Share::toFraction);
+            assertThat(Share.ZERO.plus(Share.of(2, 4))).returns("2/4", Share::toFraction);
             assertThat(Share.of(0, 0)).isEqualTo(Share.ZERO);
             assertThat(Share.of(1, 2)).isNotEqualTo(0.5);
         }

@@ -153,7 +153,7 @@ public final class Json implements AutoCloseable {
 
     /** {@code share} as a decimal and {@code shareExact} as {@code "n/d"}. */
     public Json share(Share share) {
-        return number("share", share.toDouble()).text("shareExact", share.toString());
+        return number("share", share.toDouble()).text("shareExact", share.toFraction());
     }
 
     /** {@code key} as text, or {@code keyBase64} where it is not UTF-8. */
@@ -168,7 +168,7 @@ public final class Json implements AutoCloseable {
 
     /** A position as its space spells it, or null. */
     public Json position(String name, Space space, @Nullable Position position) {
-        return text(name, position == null ? null : space.format(position));
+        return text(name, position == null ? null : space.hex(position));
     }
 
     private static @Nullable String decode(byte[] bytes, int offset, int length) {
