@@ -33,7 +33,7 @@ public final class PlannedEvenness {
     /** Of more nodes than this, all but the last so many are planned at once. */
     private static final int GROWN_ONE_BY_ONE = 100;
 
-    private static final Share TOLERANCE = Share.of(TokenPlanner.DEFAULT_TOLERANCE, 1000);
+    private static final Share TOLERANCE = Share.of(2, 100);
     private static final Share ONE = Share.of(1, 1);
 
     private final int nodes;
@@ -71,9 +71,7 @@ public final class PlannedEvenness {
             growth.print("growth");
             churn.print("churn");
             for (int zones : new int[] {0, 3}) {
-                for (boolean aware : new boolean[] {false, true}) {
-                    printCopies(seeds, size, changes, zones, aware);
-                }
+                printCopies(seeds, size, changes, zones);
             }
         }
     }
@@ -188,10 +186,10 @@ public final class PlannedEvenness {
                 millis);
     }
 
-    private static void printCopies(int seeds, int size, int changes, int zones, boolean aware) {
+    private static void printCopies(int seeds, int size, int changes, int zones) {
         Series loads = new Series();
         Series losses = new Series();
-        TokenPlanner planner = TokenPlanner.builder().copyAware(aware).build();
+        TokenPlanner planner = TokenPlanner.DEFAULT;
         for (int seed = 0; seed < seeds; seed++) {
             Placement placement = Placement.of(copied(planner, seed, size, changes, zones));
             loads.add(placement.topology().nodes().size()
@@ -205,10 +203,9 @@ public final class PlannedEvenness {
         }
         System.out.printf(
                 Locale.ROOT,
-                "%d copies, %d zones, %-7s copies max/mean %s, loss %s%n",
+                "%d copies, %d zones, copies max/mean %s, loss %s%n",
                 COPIES,
                 zones,
-                aware ? "aware:" : "unaware:",
                 loads,
                 losses);
     }

@@ -1,32 +1,26 @@
 package dev.clockwise.load;
 
-import dev.clockwise.Balance;
-import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
-import dev.clockwise.Share;
+import dev.clockwise.PreferenceList;
 import dev.clockwise.hash.Utf8;
 import java.math.BigDecimal;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 
 /**
  * Consistent hashing with bounded loads over any placement: a key goes to the first node of its preference list that
  * has room, and no node is given more than a factor c of its fair part.
  *
- * <p>What is counted is an acquisition: a connection, a request in flight, a cached object; from {@code acquire} until
- * {@link #release}. A node has room while its load is below its capacity, ceil(c × total × weight / weights), where the
- * total counts the acquisition under way; for n nodes of equal weight that is ceil(c × total / n). Capacities are
- * exact. A smaller c is more even and sends more keys past their owner.
- *
- * <p>The invariant: when {@code acquire} returns a node, it raised that node's load from below to at most the node's
- * capacity under a total that was the count of all acquisitions, held or being made or given back, at an instant during
- * that {@code acquire}. A release lowers the total and moves nothing, so a load may exceed the capacity of a later,
- * smaller total; such a node takes nothing until it has room again. A node is always found, as c ≥ 1 and so the
- * capacities sum to the total or more.
+ * <p>The load of a node is what was acquired and not yet released: connections, requests, cached objects. Its capacity
+ * is ceil(c × total × weight / weights), computed with 53 binary places and never above that. The total includes calls
+ * that are under way. A release moves nothing, so a node may then be above its capacity; it takes nothing meanwhile.
  *
  * <pre>{@code
  * BoundedLoad load = BoundedLoad.of(ring, "1.25");
@@ -35,10 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * load.release(node);
  * }</pre>
  *
- * <p>Safe for any thread and lock-free: a call repeats a step only where another call's step went through, or an {@link
- * #update} did. Where the owner has room, acquire costs one lookup and two atomic operations and allocates what the
- * lookup does, which is nothing for narrow key hashes; otherwise it allocates preference lists. Memory: some 150 bytes
- * a node beside the placement.
+ * <p>Safe for any thread, and lock-free. If the owner has room, nothing is allocated beyond the lookup.
  *
  * <p>Mirrokni, Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, SODA 2018, DOI
  * 10.1137/1.9781611975031.39, arXiv 1608.01350.
@@ -48,34 +39,30 @@ public final class BoundedLoad {
     /** The greatest factor: beyond it the bound says nothing. */
     public static final BigDecimal MAX_FACTOR = BigDecimal.valueOf(1000);
 
-    /** How many decimals a factor may have. */
-    public static final int MAX_FACTOR_DECIMALS = 9;
+    private record Snapshot(Placement placement, Map<String, LoadCounter> counters) {
+        boolean take(Node node, long total) {
+            return Objects.requireNonNull(counters.get(node.id())).take(total);
+        }
+    }
 
-    /*
-     * The total never falls below the sum of the loads: acquire raises the total first and the load after, release
-     * lowers the load first and the total after. An acquire that looks for a node is in the total and in no load, so
-     * while it walks, the loads sum to less than the total, and the capacities, as c ≥ 1, to the total or more: some
-     * node has room. It may fill up before the walk comes to it; then a load was changed, and another call is done with
-     * its load. A walk that fails for a retired counter used an older topology; the next one uses a newer.
-     */
+    // The total rises before a load and falls after it. The capacities sum to the total or more. So a node has room.
     private final BigDecimal factor;
     private final AtomicLong total = new AtomicLong();
-    private final Object updates = new Object();
     private volatile Snapshot current;
 
     private BoundedLoad(Placement placement, BigDecimal factor) {
         this.factor = factor;
-        this.current = Snapshot.of(placement, factor);
+        this.current = new Snapshot(placement, Map.of());
+        update(placement);
     }
 
     /**
      * Bounded loads over a placement, with nothing held yet.
      *
-     * @param factor c, from 1 to 1000 with at most {@value #MAX_FACTOR_DECIMALS} decimals; 1.25 is a common choice
-     * @throws IllegalArgumentException if the factor is out of range or has too many decimals
+     * @param factor c, from 1 to 1000; 1.25 is a common choice
+     * @throws IllegalArgumentException if the factor is out of range
      */
     public static BoundedLoad of(Placement placement, BigDecimal factor) {
-        // The cheap tests come first: 1e999999999 is a legal BigDecimal whose expansion would not fit in memory.
         if (factor.compareTo(BigDecimal.ONE) < 0) {
             throw new IllegalArgumentException("load factor must be at least 1 (was " + factor
                     + "): the sum of the capacities ceil(factor × total × weight / weights) must be at least the total;"
@@ -86,10 +73,6 @@ public final class BoundedLoad {
                     + "): use the placement itself where loads need no bound; nothing was built");
         }
         BigDecimal plain = factor.stripTrailingZeros();
-        if (plain.scale() > MAX_FACTOR_DECIMALS) {
-            throw new IllegalArgumentException("load factor must have at most " + MAX_FACTOR_DECIMALS
-                    + " decimals (was " + factor + "): round it; nothing was built");
-        }
         return new BoundedLoad(placement, plain.scale() < 0 ? plain.setScale(0) : plain);
     }
 
@@ -117,7 +100,7 @@ public final class BoundedLoad {
     public Node acquire(byte[] bytes, int offset, int length) {
         Snapshot now = current;
         Node owner = now.placement().owner(bytes, offset, length);
-        return settled(now, owner) ? owner : forward((placement, n) -> placement.owners(bytes, offset, length, n));
+        return tryOwner(now, owner) ? owner : forward((placement, n) -> placement.owners(bytes, offset, length, n));
     }
 
     /** Acquires a node for a key; see {@link #acquire(byte[], int, int)}. */
@@ -139,72 +122,42 @@ public final class BoundedLoad {
     public Node acquireAt(long position) {
         Snapshot now = current;
         Node owner = now.placement().ownerAt(position);
-        return settled(now, owner) ? owner : forward((placement, n) -> placement.ownersAt(Position.of(position), n));
+        return tryOwner(now, owner) ? owner : forward((placement, n) -> placement.ownersAt(Position.of(position), n));
     }
 
-    /**
-     * Acquires a node for a position in a space of any size, taken modulo that size; see {@link #acquire(byte[], int,
-     * int)}.
-     */
-    public Node acquireAt(Position position) {
-        Snapshot now = current;
-        Node owner = now.placement().ownerAt(position);
-        return settled(now, owner) ? owner : forward((placement, n) -> placement.ownersAt(position, n));
+    /** Counts the key in the total, and tells whether its owner took it. Without an owner nothing is counted. */
+    private boolean tryOwner(Snapshot now, Node owner) {
+        return owner.isNone() || now.take(owner, total.incrementAndGet());
     }
 
-    /** Acquires a node for the key that is a range of bytes, as a lease that can be released once. */
-    public Lease lease(byte[] bytes, int offset, int length) {
-        return new Lease(this, acquire(bytes, offset, length));
-    }
-
-    /** Acquires a node for a key, as a lease that can be released once. */
-    public Lease lease(byte[] key) {
-        return new Lease(this, acquire(key));
-    }
-
-    /** Acquires a node for a text key, as a lease that can be released once. */
-    public Lease lease(String key) {
-        return new Lease(this, acquire(key));
-    }
-
-    /** Acquires a node for a position, as a lease that can be released once. */
-    public Lease leaseAt(Position position) {
-        return new Lease(this, acquireAt(position));
-    }
-
-    /** Whether there is no owner or it took the key; if not, the key is in the total and wants a node. */
-    private boolean settled(Snapshot now, Node owner) {
-        return owner.isNone() || now.member(owner).take(total.incrementAndGet());
-    }
-
-    /** A node for a key that is in the total. */
-    private Node forward(Snapshot.Key key) {
-        Node taken = Node.NONE;
-        try {
-            Snapshot now;
-            do {
-                now = current;
-                taken = now.take(key, total);
-            } while (taken.isNone() && now.hasActiveNodes());
-        } finally {
-            if (taken.isNone()) {
+    /** Walks ever longer preference lists of a key that is in the total, until a node takes it. */
+    private Node forward(BiFunction<Placement, Integer, PreferenceList> lists) {
+        int copies = 4;
+        while (true) {
+            Snapshot now = current;
+            PreferenceList list = lists.apply(now.placement(), copies);
+            if (list.isEmpty()) {
                 total.decrementAndGet();
+                return Node.NONE;
             }
+            for (Node node : list) {
+                if (now.take(node, total.get())) {
+                    return node;
+                }
+            }
+            copies = 2 * list.size();
         }
-        return taken;
     }
 
     /**
      * Gives one acquisition of a node back. O(1). The node may have changed or left the topology since.
      *
      * @param node as {@code acquire} gave it; its id decides
-     * @throws IllegalStateException if the node holds nothing; nothing changes then. A node that was released once too
-     *     often while it holds what others acquired cannot be told from theirs: use a {@link Lease} where that may
-     *     happen
+     * @throws IllegalStateException if the node holds nothing; nothing changes then
      */
     public void release(Node node) {
-        Member member = current.find(node.id());
-        if (member == null || !member.counter().release()) {
+        LoadCounter counter = current.counters().get(node.id());
+        if (counter == null || !counter.release()) {
             throw new IllegalStateException("a node must hold what is released (node " + node.quotedId()
                     + " holds nothing): release once what was acquired; the loads are unchanged");
         }
@@ -212,20 +165,21 @@ public final class BoundedLoad {
     }
 
     /**
-     * Goes on with another placement, at once for every acquire that begins after this. One that overlaps may be
-     * granted under either.
-     *
-     * <p>Loads stay with their node's id. What a drained node or one that left holds stays counted, in its load and in
-     * the total, until it is released: so the nodes that are left have room to take it over. A node that comes back
-     * meanwhile finds its load. O(nodes); concurrent updates wait for each other, and no acquire or release waits for
-     * them.
+     * Goes on with another placement. Loads stay with the id of their node. What a node held when it left stays counted
+     * until it is released. O(nodes); no acquire or release waits for it.
      */
-    public void update(Placement next) {
-        synchronized (updates) {
-            Snapshot made = current.followedBy(next, factor);
-            current = made;
-            made.retireGone();
+    public synchronized void update(Placement next) {
+        Map<String, LoadCounter> gone = new HashMap<>(current.counters());
+        gone.values().removeIf(LoadCounter::isRetired);
+        Map<String, LoadCounter> counters = new HashMap<>();
+        BigDecimal weights = next.topology().nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+        for (Node node : next.topology().nodes()) {
+            LoadCounter known = gone.remove(node.id());
+            counters.put(node.id(), LoadCounter.of(node, factor, weights, known == null ? new AtomicLong() : known.held()));
         }
+        gone.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, counter.held())));
+        current = new Snapshot(next, counters);
+        gone.values().forEach(LoadCounter::retireIfIdle);
     }
 
     /** The placement that is bounded. */
@@ -245,8 +199,8 @@ public final class BoundedLoad {
 
     /** How many acquisitions a node holds; 0 for a node that nothing is known of. */
     public long load(Node node) {
-        Member member = current.find(node.id());
-        return member == null ? 0 : member.counter().held();
+        LoadCounter counter = current.counters().get(node.id());
+        return counter == null ? 0 : counter.load();
     }
 
     /** The most that a node may hold under the present total. */
@@ -255,8 +209,7 @@ public final class BoundedLoad {
     }
 
     /**
-     * The most that a node may hold under {@code total}: ceil(c × total × weight / weights), or 2^63 - 1 where that is
-     * less; 0 for a node that is drained or not in the topology.
+     * The most that a node may hold under {@code total}; 0 for a node that is drained or not in the topology.
      *
      * @throws IllegalArgumentException if the total is negative
      */
@@ -264,8 +217,8 @@ public final class BoundedLoad {
         if (total < 0) {
             throw new IllegalArgumentException("total must be 0 or more (was " + total + ")");
         }
-        Member member = current.find(node.id());
-        return member == null ? 0 : member.portion().of(total);
+        LoadCounter counter = current.counters().get(node.id());
+        return counter == null ? 0 : counter.capacity(total);
     }
 
     /**
@@ -275,35 +228,16 @@ public final class BoundedLoad {
     public List<NodeLoad> loads() {
         Snapshot now = current;
         long counted = total();
-        return now.members().stream().map(member -> member.load(counted)).toList();
-    }
-
-    /**
-     * How the loads of the topology's nodes compare with what their weights ask for; {@link Balance#maxOverMean} stays
-     * below c but for rounding up, for releases, and for what nodes that left still hold. {@link Method#COUNTED}; each
-     * load is read at its own moment. O(nodes).
-     */
-    public Balance balance() {
-        Snapshot now = current;
-        Map<String, Long> held = new HashMap<>();
-        long sum = 0;
-        for (Member member : now.members()) {
-            if (member.inTopology()) {
-                long load = member.counter().held();
-                held.put(member.node().id(), load);
-                sum += load;
-            }
-        }
-        Map<String, Share> shares = new HashMap<>();
-        for (Map.Entry<String, Long> each : held.entrySet()) {
-            shares.put(each.getKey(), Share.of(each.getValue(), sum));
-        }
-        return Balance.of(now.placement(), Method.COUNTED, shares);
+        return now.counters().values().stream()
+                .map(counter -> new NodeLoad(counter.node(), counter.load(), counter.capacity(counted)))
+                .filter(each -> each.load() > 0 || now.placement().topology().node(each.node().id()).isPresent())
+                .sorted(Comparator.comparing(each -> each.node().id(), Node.ID_ORDER))
+                .toList();
     }
 
     /** How many nodes are kept in mind. */
     int known() {
-        return current.known();
+        return current.counters().size();
     }
 
     @Override

@@ -1,67 +1,62 @@
 package dev.clockwise.load;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import dev.clockwise.Node;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much one node holds. Every change is one compare-and-set.
+ * Counts what one node holds.
  *
- * <p>A counter at 0 can be retired: it then takes nothing ever again, so that one who still knows it from an older
- * topology cannot count where nobody would look.
+ * @param part the part of the total that the node may hold, in units of 2^-53, rounded down
+ * @param held the count; it is the same object under every topology
  */
-final class LoadCounter {
+record LoadCounter(Node node, long part, AtomicLong held) {
 
+    private static final int BITS = 53;
+
+    /** The count of a node that is forgotten. A thread that still uses an older topology cannot raise it. */
     private static final long RETIRED = -1;
-    private static final VarHandle HELD = handle();
 
-    private volatile long held;
-
-    private static VarHandle handle() {
-        try {
-            return MethodHandles.lookup().findVarHandle(LoadCounter.class, "held", long.class);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("a class has its own field", e);
-        }
+    static LoadCounter of(Node node, BigDecimal factor, BigDecimal weights, AtomicLong held) {
+        BigDecimal scaled = factor.multiply(node.weight()).multiply(BigDecimal.valueOf(1L << BITS));
+        long part = node.isActive() ? Math.max(1, scaled.divide(weights, 0, RoundingMode.DOWN).longValueExact()) : 0;
+        return new LoadCounter(node, part, held);
     }
 
-    private boolean change(long from, long to) {
-        return HELD.compareAndSet(this, from, to);
+    /** The part of a total, rounded up. */
+    long capacity(long total) {
+        long high = Math.multiplyHigh(total, part);
+        long low = total * part;
+        long whole = (high << (Long.SIZE - BITS)) | (low >>> BITS);
+        return high >>> (BITS - 2) != 0 ? Long.MAX_VALUE : whole + Long.signum(low & ((1L << BITS) - 1));
     }
 
-    long held() {
-        return Math.max(0, held);
+    long load() {
+        return Math.max(0, held.get());
     }
 
-    /** Adds one where the portion of {@code total} has room for it. */
-    boolean take(Portion portion, long total) {
-        long seen = held;
-        while (seen != RETIRED && portion.hasRoom(seen, total)) {
-            if (change(seen, seen + 1)) {
+    /** Adds one if there is room. */
+    boolean take(long total) {
+        long capacity = capacity(total);
+        for (long seen = held.get(); seen != RETIRED && seen < capacity; seen = held.get()) {
+            if (held.compareAndSet(seen, seen + 1)) {
                 return true;
             }
-            seen = held;
         }
         return false;
     }
 
-    /** Takes one away where there is one. */
+    /** Takes one away if there is one. */
     boolean release() {
-        long seen = held;
-        while (seen > 0) {
-            if (change(seen, seen - 1)) {
-                return true;
-            }
-            seen = held;
-        }
-        return false;
+        return held.getAndUpdate(seen -> seen > 0 ? seen - 1 : seen) > 0;
     }
 
-    /** Retires the counter if it is at 0. */
     void retireIfIdle() {
-        change(0, RETIRED);
+        held.compareAndSet(0, RETIRED);
     }
 
     boolean isRetired() {
-        return held == RETIRED;
+        return held.get() == RETIRED;
     }
 }

@@ -8,37 +8,30 @@ import dev.clockwise.placement.SlotTableRule;
 import java.util.Optional;
 
 /**
- * Assigns points to the nodes of a topology whose rule keeps its map in them ({@link Node#points()}), as evenly as
- * weights ask and so that a change moves the least.
+ * Assigns {@linkplain Node#points() points} to nodes, for rules that keep their map in the document.
  *
  * <p>Deterministic: the same arguments give the same points. Implementations are immutable and safe for any thread.
  */
 public interface Planner {
 
     /**
-     * The planner for topologies of a rule; empty where the rule needs no plan, because it makes its own points, or
-     * there is none for it. A rule that is a name for a slot table is planned as that one.
+     * The planner of a rule; empty if the rule has none. A dialect of a slot table is planned as that table.
      */
     static Optional<Planner> of(PlacementRule rule) {
-        if (rule instanceof RingRule ring && ring.isTokens()) {
+        if (rule instanceof RingRule ring && TokenPlanner.plans(ring)) {
             return Optional.of(TokenPlanner.DEFAULT);
-        }
-        if (rule instanceof RingRule ring && GivenRingPlanner.plans(ring)) {
-            return Optional.of(new GivenRingPlanner(ring));
         }
         if (rule instanceof SlotTableRule table) {
             return Optional.of(new SlotPlanner(table));
         }
         return rule.form(Topology.of()) instanceof SlotTableRule table
-                ? Optional.of(new NamedPlanner(rule, table, new SlotPlanner(table)))
+                ? Optional.of(new AliasPlanner(rule, table, new SlotPlanner(table)))
                 : Optional.empty();
     }
 
     /**
-     * The topology {@code wanted} with points assigned to its active nodes: everything is assigned once, and of all
-     * assignments that keep the quotas this one moves the least from what the nodes owned before. Epoch, copies, rule
-     * and all other attributes are as wanted, but that the number of buckets of jump is planned too; points that {@code
-     * wanted} has are replaced, those of drained nodes by none.
+     * The topology {@code wanted} with new points for its nodes. Shares follow the weights, and few keys move. Drained
+     * nodes get no points. Everything else stays as wanted.
      *
      * @param before what is placed now; it may have no nodes
      * @param wanted the nodes to be, with their weights and zones

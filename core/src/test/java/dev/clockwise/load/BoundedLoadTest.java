@@ -3,11 +3,8 @@ package dev.clockwise.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.Position;
-import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.ModuloRule;
 import java.math.BigDecimal;
@@ -77,7 +74,6 @@ class BoundedLoadTest {
         BoundedLoad load = BoundedLoad.of(placement, "1");
         assertThat(acquired(load, 0, 5)).isEqualTo("abbbb");
         assertThat(load.capacity(Node.of("a"), 1_000_000_000)).isEqualTo(1);
-        assertThat(load.capacity(Node.of("a"), 1_000_000_001)).isEqualTo(2);
         assertThat(load.capacity(Node.of("b"), 1_000_000_000)).isEqualTo(999_999_999);
     }
 
@@ -127,19 +123,14 @@ class BoundedLoadTest {
         byte[] within = "<user:42>".getBytes(StandardCharsets.UTF_8);
         long position = ring.keyHash().narrow(key, 0, key.length);
         List<Node> order = ring.owners("user:42", 4);
-        for (int form = 0; form < 9; form++) {
+        for (int form = 0; form < 4; form++) {
             BoundedLoad load = BoundedLoad.of(ring, "1");
             for (int i = 0; i < 8; i++) {
                 Node given = switch (form) {
                     case 0 -> load.acquire(key);
                     case 1 -> load.acquire(within, 1, 7);
                     case 2 -> load.acquire("user:42");
-                    case 3 -> load.acquireAt(position);
-                    case 4 -> load.acquireAt(Position.of(position));
-                    case 5 -> load.lease(key).node();
-                    case 6 -> load.lease(within, 1, 7).node();
-                    case 7 -> load.lease("user:42").node();
-                    default -> load.leaseAt(Position.of(position)).node();
+                    default -> load.acquireAt(position);
                 };
                 assertThat(given).as("form %s", form).isEqualTo(order.get(i % 4));
             }
@@ -152,13 +143,8 @@ class BoundedLoadTest {
             BoundedLoad load = BoundedLoad.of(placement, "1.25");
             assertThat(load.acquire("k")).isSameAs(Node.NONE);
             assertThat(load.acquireAt(7)).isSameAs(Node.NONE);
-            Lease lease = load.lease("k");
-            assertThat(lease.node()).isSameAs(Node.NONE);
-            lease.close();
-            assertThatThrownBy(lease::release).isInstanceOf(IllegalStateException.class);
             assertThatThrownBy(() -> load.release(Node.NONE)).isInstanceOf(IllegalStateException.class);
             assertThat(load.total()).isZero();
-            assertThat(load.balance().maxOverMean()).isEqualTo(Share.ZERO);
         }
     }
 
@@ -187,43 +173,6 @@ class BoundedLoadTest {
     }
 
     @Test
-    void aLeaseIsReleasedOnce() {
-        BoundedLoad load = BoundedLoad.of(ABC, "3");
-        Node other = load.acquireAt(0);
-        Lease lease = load.leaseAt(Position.of(0));
-        assertThat(lease.node()).isSameAs(other);
-        assertThat(load.load(other)).isEqualTo(2);
-        lease.release();
-        assertThatThrownBy(lease::release)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessage("a lease must be released once (node \"a\" was released before): drop the second release;"
-                        + " the loads are unchanged");
-        lease.close();
-        assertThat(load.load(other)).isEqualTo(1);
-        assertThat(load.total()).isEqualTo(1);
-    }
-
-    @Test
-    void aLeaseIsReleasedAtTheEndOfItsBlock() {
-        BoundedLoad load = BoundedLoad.of(ABC, "1.25");
-        try (Lease lease = load.lease("k")) {
-            assertThat(load.load(lease.node())).isEqualTo(1);
-            assertThat(lease).hasToString("lease of " + lease.node());
-        }
-        assertThat(load.total()).isZero();
-    }
-
-    @Test
-    void theBalanceIsTheGreatestLoadOverTheMean() {
-        BoundedLoad load = BoundedLoad.of(ABC, "1.25");
-        acquired(load, 0, 10);
-        assertThat(load.balance().method()).isEqualTo(Method.COUNTED);
-        assertThat(load.balance().maxOverMean()).isEqualTo(Share.of(15, 10));
-        assertThat(load.balance().minOverMean()).isEqualTo(Share.of(3, 10));
-        assertThat(load).hasToString("loads bounded by 1.25, 10 held, over " + ABC);
-    }
-
-    @Test
     void aFactorBelowOneIsRefusedWithTheInequality() {
         assertThatThrownBy(() -> BoundedLoad.of(ABC, "0.999999999"))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -242,8 +191,6 @@ class BoundedLoadTest {
                     .hasMessage("load factor must be at most 1000 (was " + new BigDecimal(factor)
                             + "): use the placement itself where loads need no bound; nothing was built");
         }
-        assertThatThrownBy(() -> BoundedLoad.of(ABC, "1.0000000001"))
-                .hasMessage("load factor must have at most 9 decimals (was 1.0000000001): round it; nothing was built");
         for (String factor : List.of("", "NaN", "1,25", "5/4")) {
             assertThatThrownBy(() -> BoundedLoad.of(ABC, factor))
                     .hasMessage("load factor must be a decimal number (was \"" + factor

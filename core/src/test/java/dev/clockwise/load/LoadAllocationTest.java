@@ -60,7 +60,7 @@ class LoadAllocationTest {
         assertNothingAllocated(Topology.of(ModuloRule.NATIVE, NODES));
     }
 
-    /** Weights whose products take three limbs allocate no more than others. */
+    /** Weights of many digits allocate no more than others. */
     @Test
     void withWeightsOfManyDigits() {
         List<Node> nodes = NODES.stream()

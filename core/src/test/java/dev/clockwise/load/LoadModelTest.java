@@ -101,7 +101,7 @@ class LoadModelTest {
         }
 
         private void acquire(Position position) {
-            Node node = random.nextBoolean() ? load.acquireAt(position) : load.acquireAt(position.low());
+            Node node = load.acquireAt(position.low());
             assertThat(node).isEqualTo(model.acquire(position));
             if (node.isNone()) {
                 without++;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
-import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
 import java.util.SplittableRandom;
@@ -78,9 +77,7 @@ class LoadStatisticsTest {
             for (int i = 0; i < 2_000; i++) {
                 assertThat(traffic.load.load(traffic.step())).isLessThanOrEqualTo(63);
             }
-            assertThat(traffic.load.balance().maxOverMean())
-                    .isLessThanOrEqualTo(Share.of(63, 50))
-                    .isGreaterThan(Share.of(60, 50));
+            assertThat(traffic.load.loads()).allMatch(each -> each.load() <= 63).anyMatch(each -> each.load() > 60);
         }
     }
 

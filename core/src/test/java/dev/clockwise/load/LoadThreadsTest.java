@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -112,10 +111,10 @@ class LoadThreadsTest {
         BoundedLoad load = BoundedLoad.of(equal, "1");
         inAllThreads(thread -> {
             for (int i = 0; i < ROUNDS; i++) {
-                try (Lease lease = load.lease("hot")) {
-                    assertThat(lease.node().isNone()).isFalse();
-                    assertThat(load.load(lease.node())).isBetween(1L, 2L);
-                }
+                Node node = load.acquire("hot");
+                assertThat(node.isNone()).isFalse();
+                assertThat(load.load(node)).isBetween(1L, 2L);
+                load.release(node);
             }
         });
         assertThat(load.total()).isZero();
@@ -161,27 +160,6 @@ class LoadThreadsTest {
         load.update(Placement.ring("z"));
         load.update(Placement.ring("y"));
         assertThat(load.known()).as("nodes kept in mind").isLessThanOrEqualTo(2);
-    }
-
-    @Test
-    void aLeaseIsReleasedByOneThreadOnly() throws Exception {
-        BoundedLoad load = BoundedLoad.of(SEVEN, "1.25");
-        for (int round = 0; round < 200; round++) {
-            Lease lease = load.lease("hot");
-            Node other = load.acquire("hot");
-            AtomicInteger released = new AtomicInteger();
-            inAllThreads(thread -> {
-                try {
-                    lease.release();
-                    released.incrementAndGet();
-                } catch (IllegalStateException refused) {
-                    assertThat(refused).hasMessageStartingWith("a lease must be released once");
-                }
-            });
-            assertThat(released).hasValue(1);
-            assertThat(load.total()).isEqualTo(1);
-            load.release(other);
-        }
     }
 
     private static void assertSettled(BoundedLoad load) {

@@ -68,7 +68,6 @@ class LoadUpdateTest {
         for (int i = 0; i < 9; i++) {
             assertThat(load.acquireAt(i).id()).isIn("a", "c");
         }
-        assertThat(load.balance().minOverMean().isZero()).isFalse();
     }
 
     @Test

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.clockwise.Balance;
-import dev.clockwise.CopyMovement.NodeCopies;
-import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
@@ -21,7 +19,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TokenPlannerTest {
 
     private static final TokenPlanner PLANNER = TokenPlanner.DEFAULT;
-    private static final int TOLERANCE = TokenPlanner.DEFAULT_TOLERANCE;
+    private static final int TOLERANCE = 20;
     private static final int MOST_TOKENS = 64;
     private static final Topology EMPTY = Topology.of(RingRule.TOKENS, List.of());
 
@@ -266,22 +263,6 @@ class TokenPlannerTest {
     }
 
     @Test
-    void theTokenBudgetAndTheToleranceAreObserved() {
-        TokenPlanner planner =
-                TokenPlanner.builder().tokens(16).tolerance(50).seed(7).build();
-        Topology topology = planner.plan(EMPTY, wanted(Node.of("a"), Node.of("b")));
-        assertThat(new TokenOracle(topology).tokens()).isLessThanOrEqualTo(32);
-        for (int i = 0; i < 40; i++) {
-            Topology before = topology;
-            topology = planner.plan(before, before.plus(Node.of("n" + i)));
-            TokenOracle is = new TokenOracle(topology);
-            assertThat(is.outside(50)).isEmpty();
-            assertThat(is.tokens()).isLessThanOrEqualTo((int) (24 * is.active()));
-            assertLeast(new TokenOracle(before), is, topology, 50);
-        }
-    }
-
-    @Test
     void aPlanDependsOnItsArgumentsAlone() {
         List<Node> nodes = new ArrayList<>();
         IntStream.range(0, 20).forEach(i -> nodes.add(Node.of("n" + i).withWeight(1 + i % 3)));
@@ -290,10 +271,8 @@ class TokenPlannerTest {
         assertThat(PLANNER.plan(EMPTY, Topology.of(RingRule.TOKENS, nodes)).nodes())
                 .isEqualTo(first.nodes());
         Topology wanted = first.minus("n4").plus(Node.of("n99").withPoints(List.of(Position.of(5))));
-        List<Node> again = TokenPlanner.builder().build().plan(first, wanted).nodes();
+        List<Node> again = PLANNER.plan(first, wanted).nodes();
         assertThat(PLANNER.plan(first, wanted).nodes()).isEqualTo(again);
-        Topology seeded = TokenPlanner.builder().seed(1).build().plan(EMPTY, Topology.of(RingRule.TOKENS, nodes));
-        assertThat(seeded.nodes()).isNotEqualTo(first.nodes());
     }
 
     /** Plans are the same on every machine and in every version, or this changes with a word in the changelog. */
@@ -313,57 +292,6 @@ class TokenPlannerTest {
             }
         }
         assertThat(sum.toString(16)).isEqualTo("9c32b396535c4d16");
-    }
-
-    /**
-     * Twelve nodes grown one by one, then replaced by others in random order: copies of 3 are evener when they are
-     * minded.
-     */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 3})
-    void copiesAreEvenerWhenTheyAreMinded(int zones) {
-        TokenPlanner unaware = TokenPlanner.builder().copyAware(false).build();
-        double minded = 0;
-        double unminded = 0;
-        for (int seed = 0; seed < 12; seed++) {
-            minded += copiesMaxOverMean(PLANNER, seed, zones);
-            unminded += copiesMaxOverMean(unaware, seed, zones);
-        }
-        // max/mean less 1, by which the most loaded node is above the mean, falls by a third or more
-        assertThat((minded - 12) * 1.5).isLessThan(unminded - 12);
-    }
-
-    private static double copiesMaxOverMean(TokenPlanner planner, int seed, int zones) {
-        SplittableRandom random = new SplittableRandom(seed);
-        Topology topology = EMPTY.withReplicas(3);
-        for (int i = 0; i < 12; i++) {
-            String zone = zones == 0 ? null : "z" + i % zones;
-            topology = planner.plan(
-                    topology, topology.plus(Node.of("s" + seed + "-" + i).withZone(zone)));
-        }
-        for (int i = 0; i < 12; i++) {
-            Node leaver = topology.nodes().get(random.nextInt(12));
-            topology = planner.plan(topology, topology.minus(leaver.id()));
-            topology = planner.plan(topology, topology.plus(Node.of("r" + i).withZone(leaver.zone())));
-        }
-        Placement placement = Placement.of(topology);
-        return 4
-                * Movement.between(placement, placement).copies(3).nodes().stream()
-                        .map(NodeCopies::kept)
-                        .mapToDouble(Share::toDouble)
-                        .max()
-                        .orElseThrow();
-    }
-
-    @Test
-    void optionsAreChecked() {
-        SoftAssertions.assertSoftly(softly -> {
-            softly.assertThatThrownBy(() -> TokenPlanner.builder().tokens(1).build())
-                    .hasMessage("tokens must be from 2 to 4096 (was 1)");
-            softly.assertThatThrownBy(
-                            () -> TokenPlanner.builder().tolerance(501).build())
-                    .hasMessage("tolerance in thousandths must be from 0 to 500 (was 501)");
-        });
     }
 
     @Test

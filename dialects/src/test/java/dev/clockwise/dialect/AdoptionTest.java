@@ -53,7 +53,7 @@ class AdoptionTest {
         Recorded.KEYS.forEach(key -> difference.add(key, 0, key.length));
         assertThat(difference.different()).isZero();
         assertThat(adopted.epoch()).isEqualTo(topology.epoch() + 1);
-        assertThat(adopted.nodes()).extracting(Node::attributes).allMatch(attributes -> attributes.isEmpty());
+        assertThat(adopted.nodes()).allMatch(node -> adopted.rule().attributes().containsAll(node.attributes().keySet()));
 
         Planner planner = Planner.of(adopted.rule()).orElse(null);
         Balance balance = Balance.of(Placement.of(adopted));

@@ -10,7 +10,7 @@ import dev.clockwise.Topology;
  * @param form the one that it is a name for
  * @param planner the planner for that one
  */
-record NamedPlanner(PlacementRule rule, PlacementRule form, Planner planner) implements Planner {
+record AliasPlanner(PlacementRule rule, PlacementRule form, Planner planner) implements Planner {
 
     @Override
     public Topology plan(Topology before, Topology wanted) {
