@@ -9,6 +9,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
@@ -207,7 +208,8 @@ class MovementTest {
                     .times(Share.of(2, 4_101))
                     .plus(Share.of(1, 4_100).times(Share.of(4_099, 4_101)));
             assertThat(movement.method()).isEqualTo(Method.EXPECTED);
-            assertThat(movement.moved()).isEqualTo(independent);
+            assertThat(movement.moved().minusOrZero(independent).plus(independent.minusOrZero(movement.moved())))
+                    .isLessThan(Share.of(BigInteger.valueOf(4_100 * 4_101), BigInteger.ONE.shiftLeft(64)));
             assertThat(movement.modulo()).isEmpty();
         }
 

@@ -10,6 +10,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.KeyMeasure.Tally;
 import dev.clockwise.placement.Spans;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +26,6 @@ public final class CopySweep {
     private final Topology after;
     private final Map<String, Sum> sums = new HashMap<>();
     private final List<CopyArc> changed = new ArrayList<>();
-    private boolean lastChanged;
 
     private CopySweep(Placement after) {
         this.measure = KeyMeasure.of(after.keyHash());
@@ -60,13 +60,18 @@ public final class CopySweep {
                 count(arc, sum(node).created);
             }
         }
-        CopyArc last = lastChanged ? changed.get(changed.size() - 1) : null;
-        lastChanged = !was.equals(is);
-        if (last != null && last.before().equals(arc.before()) && last.after().equals(arc.after())) {
+        CopyArc last = changed.isEmpty() ? null : changed.get(changed.size() - 1);
+        if (last != null && continues(last, arc)) {
             changed.set(changed.size() - 1, new CopyArc(last.from(), arc.to(), arc.before(), arc.after()));
-        } else if (lastChanged) {
+        } else if (!was.equals(is)) {
             changed.add(arc);
         }
+    }
+
+    private static boolean continues(CopyArc last, CopyArc arc) {
+        return last.before().equals(arc.before())
+                && last.after().equals(arc.after())
+                && last.to().toBigInteger().add(BigInteger.ONE).equals(arc.from().toBigInteger());
     }
 
     private Sum sum(Node node) {

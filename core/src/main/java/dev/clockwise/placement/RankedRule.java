@@ -45,7 +45,7 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
         listed.forEach(ranking::weight);
         Ranking.Ranker unused = ranking.ranker(listed); // refuses what cannot be ranked
         long active = Members.activeIn(topology);
-        return new Footprint(active, Footprint.array(active, Long.BYTES));
+        return new Footprint(active, Footprint.array(active, Integer.BYTES));
     }
 
     @Override

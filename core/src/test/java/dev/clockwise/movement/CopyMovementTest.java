@@ -164,7 +164,7 @@ class CopyMovementTest {
                 .isThrownBy(() -> Movement.between(ring, ring).copies(0))
                 .withMessage("copies must be 1 or more (was 0)");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Movement.between(ring, modulo).copies(2))
+                .isThrownBy(() -> Movement.of(ring, modulo).copies(2))
                 .withMessage("the movement of copies needs arcs on both sides (was ring and"
                         + " modulo): name two rings or tables of slots");
         assertThatIllegalArgumentException()

@@ -1,9 +1,14 @@
 package dev.clockwise.placement;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Movement;
+import dev.clockwise.Placement;
 import dev.clockwise.PlacementContract;
 import dev.clockwise.PlacementRule;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 /** Jump keeps the promises about keys. Only changes at the end of its list move little: see {@link JumpRuleTest}. */
 class JumpContractTest extends PlacementContract {
@@ -16,5 +21,17 @@ class JumpContractTest extends PlacementContract {
     @Override
     public Set<Promise> broken() {
         return EnumSet.allOf(Promise.class);
+    }
+
+    /** Jump ignores weights, so nothing moves at all. */
+    @Test
+    @Override
+    public void aWeightChangeMovesKeysOnlyToOrFromThatNode() {
+        Placement before = JumpRuleTest.jump(5);
+        Placement after = before.with(before.topology().nodes().get(1).withWeight(3));
+        assertThat(Movement.of(before, after).flows()).isEmpty();
+        for (long position = 0; position < 200; position++) {
+            assertThat(after.ownerAt(position).id()).isEqualTo(before.ownerAt(position).id());
+        }
     }
 }

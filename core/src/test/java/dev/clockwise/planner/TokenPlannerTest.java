@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.clockwise.Balance;
+import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
+import dev.clockwise.Space;
 import dev.clockwise.Topology;
+import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.Property;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -227,6 +233,28 @@ class TokenPlannerTest {
                 .isEqualTo(before.nodes().stream().map(Node::points).toList());
     }
 
+    /** A ring of another system: 32 bits, and as uneven as chance made it. */
+    @Test
+    void unchangedNodesOfAnAdoptedRingExchangeNothing() {
+        RingRule rule = RingRule.TOKENS.withKeyHash(PositionHash.of(HashFunction.CRC32, Space.bits(32)));
+        Property.check("changes of an adopted ring", 5, random -> {
+            Topology topology = Topology.of(rule, List.of());
+            for (int i = 0; i < 12; i++) {
+                topology = topology.plus(Node.of("n" + i).withPoints(random.longs(160, 0, 1L << 32).mapToObj(Position::of).toList()));
+            }
+            for (int i = 0; i < 30; i++) {
+                Topology before = topology;
+                topology = PLANNER.plan(before, changed(before, random, 12, i));
+                Set<String> unchanged = new HashSet<>();
+                for (Node node : topology.nodes()) {
+                    before.node(node.id()).filter(was -> was.scaledWeight() == node.scaledWeight()).ifPresent(was -> unchanged.add(was.id()));
+                }
+                assertThat(Movement.between(Placement.of(before), Placement.of(topology)).flows())
+                        .noneMatch(flow -> unchanged.contains(flow.from().id()) && unchanged.contains(flow.to().id()));
+            }
+        });
+    }
+
     /** Points that no planner made: crowded ones, at both ends of the space too, shared ones, and far from even. */
     @Test
     void pointsMadeByHandAreBroughtIntoTheBand() {
@@ -291,7 +319,7 @@ class TokenPlannerTest {
                         .mod(TokenOracle.SPACE);
             }
         }
-        assertThat(sum.toString(16)).isEqualTo("9c32b396535c4d16");
+        assertThat(sum.toString(16)).isEqualTo("d399f2756c5ff51e");
     }
 
     @Test

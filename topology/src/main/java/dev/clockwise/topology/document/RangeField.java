@@ -4,7 +4,7 @@ import dev.clockwise.Position;
 import java.util.List;
 
 /**
- * Numbers of slots or buckets, as {@link Ranges}. A node may own none.
+ * Numbers of slots, as {@link Ranges}. A node may own none.
  *
  * @param placement what placement takes the field, for messages
  */
