@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialects;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,26 +90,12 @@ class DialectsCommandTest {
                 .isEqualTo("slots");
     }
 
-    /** Where this fails, run {@code ./clockwise dialects --markdown > docs/dialects.md}. */
-    @Test
-    void theDocumentIsWhatIsPrinted() throws IOException {
-        CommandRun run = CommandRun.of("dialects", "--markdown");
-        assertThat(run.code()).isZero();
-        assertThat(Files.readString(ExampleFiles.root().resolve("docs/dialects.md")))
-                .isEqualTo(run.text());
-        List<String> prose =
-                run.lines().stream().filter(line -> !line.startsWith("|")).toList();
-        assertThat(prose).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(120));
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ketma            | there is no dialect "ketma": name one of those that clockwise dialects lists
             twemproxy-ketam  | there is no dialect "twemproxy-ketam": write twemproxy-ketama
             nginx            | there is no dialect "nginx": write nginx-consistent or nginx-hash
             npm              | there is no dialect "npm": write npm-hashring, npm-memcached, npm-ketama or npm-node-hashring
-            --markdown guava | --markdown prints all dialects in one form: leave out the name or --markdown
-            --markdown --json | --markdown prints all dialects in one form: leave out --json or --markdown
             """)
     void refusals(String arguments, String message) {
         CommandRun run = CommandRun.of(("dialects " + arguments).split(" ", -1));

@@ -3,17 +3,18 @@ package dev.clockwise.movement;
 import dev.clockwise.placement.Spans;
 
 /** Walks two sets of arcs over one space side by side, span by span. */
-final class ArcSweep {
+public final class ArcSweep {
 
     /** Takes the spans on which both sides keep to one cell, in the order of positions; ends are inclusive. */
-    interface Visitor {
+    public interface Visitor {
+        /** Takes one piece of the space, and the cell of each side that holds it. */
         void visit(int cellBefore, int cellAfter, long fromHigh, long fromLow, long toHigh, long toLow);
     }
 
     private ArcSweep() {}
 
     /** Visits every span. O(cells of both). */
-    static void forEach(Spans before, Spans after, Visitor visitor) {
+    public static void forEach(Spans before, Spans after, Visitor visitor) {
         int cellBefore = 0;
         int cellAfter = 0;
         long fromHigh = 0;

@@ -36,7 +36,7 @@ record CrcChain(int points) implements PointRule {
         return new Maker() {
             @Override
             public long count(Node node) {
-                return points * WholeWeight.of(node);
+                return points * IntegerWeight.of(node);
             }
 
             @Override

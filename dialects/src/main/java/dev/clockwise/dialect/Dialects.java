@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** All dialects, and the rules that are not offered as such, with the reason. */
+/**
+ * All dialects, and the rules that are not offered, with the reason. {@linkplain dev.clockwise.dialect The package}
+ * tells how to add a dialect.
+ */
 public final class Dialects {
 
     /**

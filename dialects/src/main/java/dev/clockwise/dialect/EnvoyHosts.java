@@ -33,13 +33,13 @@ record EnvoyHosts(List<Host> hosts) {
         long all = localities.values().stream().mapToLong(Long::longValue).sum();
         Map<String, Long> sums = new HashMap<>();
         for (Node node : active) {
-            sums.merge(locality(node), WholeWeight.of(node), Long::sum);
+            sums.merge(locality(node), IntegerWeight.of(node), Long::sum);
         }
         List<Host> hosts = new ArrayList<>();
         for (Node node : active) {
             String locality = locality(node);
             double whole = localities.isEmpty() ? 1.0 : (double) localities.getOrDefault(locality, 0L) / all;
-            hosts.add(new Host(node, WholeWeight.of(node) * whole / sums.getOrDefault(locality, 0L)));
+            hosts.add(new Host(node, IntegerWeight.of(node) * whole / sums.getOrDefault(locality, 0L)));
         }
         return new EnvoyHosts(hosts);
     }

@@ -79,7 +79,7 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         @Override
         public long count(Node node) {
             int unused = number(node); // refuses here what has no number
-            return POINTS * WholeWeight.of(node, HaproxyIds.MOST_WEIGHT);
+            return POINTS * IntegerWeight.of(node, HaproxyIds.MOST_WEIGHT);
         }
 
         @Override

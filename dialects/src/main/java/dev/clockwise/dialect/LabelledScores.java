@@ -70,7 +70,7 @@ record LabelledScores(LabelTemplate label, Keys keys, PositionHash hash, Labels 
     }
 
     private long count(Node node) {
-        return labels == Labels.ONE ? 1 : WholeWeight.of(node);
+        return labels == Labels.ONE ? 1 : IntegerWeight.of(node);
     }
 
     @Override

@@ -94,7 +94,7 @@ final class Libmemcached {
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         values -> md5Ring("{server:long}-{i}", KeyHashes.MD5_WORD)
-                                .withCount(FloatCount.SHARE_MIXED)));
+                                .withCount(RoundedPointCount.SHARE_MIXED)));
     }
 
     /** The hash of keys where MD5 is the usual one. */
@@ -115,7 +115,7 @@ final class Libmemcached {
         PositionHash points = values.is("pointHash", "")
                 ? keyHash(values)
                 : KeyHashes.get(KeyHashes.LIBHASHKIT, values.get("pointHash"));
-        return new WeightSwitch(light(LABEL, keyHash(values), points), weighted(LABEL, keyHash(values)));
+        return new LightOrHeavyRule(light(LABEL, keyHash(values), points), weighted(LABEL, keyHash(values)));
     }
 
     private static PlacementRule spy(Values values) {
@@ -123,7 +123,7 @@ final class Libmemcached {
         RingRule weighted = weighted(label, keyHash(values));
         return values.is("weighted", "yes")
                 ? weighted
-                : new WeightSwitch(light(label, keyHash(values), keyHash(values)), weighted);
+                : new LightOrHeavyRule(light(label, keyHash(values), keyHash(values)), weighted);
     }
 
     private static RingRule light(String label, PositionHash keys, PositionHash points) {
@@ -135,7 +135,7 @@ final class Libmemcached {
     }
 
     static RingRule weighted(String label, PositionHash keys) {
-        return md5Ring(label, keys).withCount(FloatCount.SHARE_SINGLE);
+        return md5Ring(label, keys).withCount(RoundedPointCount.SHARE_SINGLE);
     }
 
     /** A ring of MD5 points, four a label, on average {@value #WEIGHTED_POINTS} a server. */

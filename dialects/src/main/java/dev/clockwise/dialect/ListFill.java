@@ -97,7 +97,7 @@ public record ListFill(Order order, Repeats repeats) implements TableFill {
     }
 
     private long times(Node node) {
-        return repeats == Repeats.ONCE ? 1 : WholeWeight.of(node);
+        return repeats == Repeats.ONCE ? 1 : IntegerWeight.of(node);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class Mcrouter {
                         Proof.FACTS,
                         List.of(),
                         List.of(Attribute.ORDER),
-                        values -> new TopologyForm(
+                        values -> new PerTopologyRule(
                                 List.of("weighted-ch3"), topology -> new KeyedRule(KEYS, WeightedCh3.of(topology)))),
                 new Dialect(
                         "mcrouter-crc32",

@@ -53,7 +53,7 @@ final class Nginx {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.ORDER, DOWN),
-                        values -> new TopologyForm(List.of("crc15 with rehash"), Nginx::hash)));
+                        values -> new PerTopologyRule(List.of("crc15 with rehash"), Nginx::hash)));
     }
 
     /** A ring of chains of CRC-32, with so many points for each unit of weight. */

@@ -71,7 +71,7 @@ final class Npm {
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
                         values -> Libmemcached.md5Ring("{server:short}-{i}", KeyHashes.MD5_WORD)
-                                .withCount(FloatCount.SHARE_DOUBLE)),
+                                .withCount(RoundedPointCount.SHARE_DOUBLE)),
                 new Dialect(
                         "npm-ketama",
                         "ketama 1.0 of npm",
@@ -135,7 +135,7 @@ final class Npm {
                 .withPointsPerLabel(replicas)
                 .withLabel(values.is("defaultPort", "none") ? "{server}-{i}" : "{server:short}-{i}")
                 .withPoints((int) Math.min((long) replicas * values.number("vnodeCount"), RingRule.LARGEST_MAX_POINTS))
-                .withCount(values.is("vnodes", "own") ? WeightCount.FLOOR : FloatCount.SHARE_DOUBLE)
+                .withCount(values.is("vnodes", "own") ? WeightCount.FLOOR : RoundedPointCount.SHARE_DOUBLE)
                 .withTie(Tie.FIRST_LISTED);
     }
 
@@ -144,7 +144,7 @@ final class Npm {
         return RingRule.of(PositionHash.of(function, DigestCut.first(4), WORD).withSigned(true))
                 .withLabel("{server}\0{i+1}")
                 .withPoints(50)
-                .withCount(FloatCount.PRODUCT_ROUNDED)
+                .withCount(RoundedPointCount.PRODUCT_ROUNDED)
                 .withTie(Tie.FIRST_LISTED);
     }
 

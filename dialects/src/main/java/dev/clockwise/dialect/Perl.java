@@ -21,7 +21,7 @@ final class Perl {
 
     private static final PositionHash CRC32 = KeyHashes.of(HashFunction.CRC32);
 
-    private static final PointCount COUNT = FloatCount.PRODUCT_ROUNDED;
+    private static final PointCount COUNT = RoundedPointCount.PRODUCT_ROUNDED;
 
     private static final LabelTemplate HOST_AND_PORT =
             LabelTemplate.firstOf("{unix}\0", "{server:host}\0{server:port}");

@@ -72,11 +72,11 @@ final class Php {
                         .withPointsPerLabel(4)
                         .withLabel("{server}-{i}")
                         .withPoints(160)
-                        .withCount(FloatCount.SHARE_NODES_FIRST)
+                        .withCount(RoundedPointCount.SHARE_NODES_FIRST)
                 : RingRule.of(KeyHashes.of(HashFunction.CRC32))
                         .withLabel("{server}:{i}")
                         .withPoints(128)
-                        .withCount(FloatCount.SHARE_ROUNDED)
+                        .withCount(RoundedPointCount.SHARE_ROUNDED)
                         .withBoundary(Boundary.AT_OR_BEFORE);
         return ring.withTie(Tie.LAST_LISTED);
     }

@@ -39,7 +39,7 @@ record Rehash(List<Server> servers) implements Ranking {
             String down = node.attribute(DOWN);
             if (down == null) {
                 if (node.isActive()) {
-                    servers.add(new Server(WholeWeight.of(node), true));
+                    servers.add(new Server(IntegerWeight.of(node), true));
                 }
                 continue;
             }

@@ -37,7 +37,7 @@ final class Ruby {
                         values -> RingRule.of(SHA1).withKeyHash(CRC32)
                                 .withLabel(LabelTemplate.firstOf("{unix}:{i}", "{server:long}:{i}"))
                                 .withPoints(POINTS)
-                                .withCount(FloatCount.SHARE_PRODUCT_FIRST)
+                                .withCount(RoundedPointCount.SHARE_PRODUCT_FIRST)
                                 .withBoundary(Boundary.AT_OR_BEFORE)
                                 .withTie(Tie.FIRST_LISTED)),
                 new Dialect(

@@ -54,7 +54,7 @@ record SmoothTurns() implements TableFill {
     }
 
     private static long weight(Node node) {
-        return WholeWeight.of(node, HaproxyIds.MOST_WEIGHT);
+        return IntegerWeight.of(node, HaproxyIds.MOST_WEIGHT);
     }
 
     private static long divisor(Topology topology) {

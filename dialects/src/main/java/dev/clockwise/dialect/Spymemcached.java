@@ -59,7 +59,7 @@ final class Spymemcached {
                 : RingRule.of(hash);
         return ring.withLabel(label)
                 .withPoints(POINTS)
-                .withCount(weighted ? FloatCount.SHARE_SINGLE : WeightCount.FIXED)
+                .withCount(weighted ? RoundedPointCount.SHARE_SINGLE : WeightCount.FIXED)
                 .withTie(Tie.LAST_LISTED);
     }
 }

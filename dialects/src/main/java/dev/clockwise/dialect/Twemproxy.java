@@ -50,7 +50,7 @@ final class Twemproxy {
     private static PlacementRule ketama(Values values) {
         return Libmemcached.md5Ring("{server}-{i}", keyHash(values))
                 .withLabel(LABEL)
-                .withCount(FloatCount.SHARE_SINGLE);
+                .withCount(RoundedPointCount.SHARE_SINGLE);
     }
 
     private static PositionHash keyHash(Values values) {

@@ -92,6 +92,11 @@ public record Change(Aspect aspect, String name, String left, String right, Side
         }
     }
 
+    /** The value that the changed side gets, in words. */
+    public String wanted() {
+        return side == Side.LEFT ? right : left;
+    }
+
     /** The same change seen with the sides exchanged. */
     Change flipped() {
         return new Change(

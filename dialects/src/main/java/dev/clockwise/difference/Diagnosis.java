@@ -7,7 +7,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.difference.Change.Side;
-import dev.clockwise.difference.Judge.Rest;
+import dev.clockwise.difference.Comparison.Rest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,21 +18,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why two placements differ, found by trying single changes: first of the nodes, then of the parameters of a dialect
- * that both sides have, then of the parts of the rule.
+ * Why two topologies disagree. It tries one change at a time: of the nodes, of a dialect's parameters, of a rule's parts.
  *
- * <p>A change counts where both sides are alike with it, or where it removes half or more of what differs. What differs
- * is exact over the whole space where both sides share it, and counted over keys elsewhere. Immutable and safe for any
- * thread.
+ * <p>A change is a cause if it removes at least half of the difference. The difference is exact where both sides have
+ * one key hash. Elsewhere keys are counted. Immutable and safe for any thread.
  *
- * @param causes the changes that explain the difference, each made after those before it; together they make the two
- * alike if the
- *     last {@linkplain Cause#isWhole() is whole}
- * @param setting a parameter of a dialect on one side that by itself makes the two alike, where the one cause is
- * another part
- * @param parts what else differs where the causes do not make the two alike, each with what it makes by itself
- * @param leftKind by what the rule on the left places keys, in words; empty where both do so by the same
- * @param rightKind by what the rule on the right places keys
+ * @param causes the changes that explain the difference; each builds on those before it
+ * @param setting a parameter of a dialect that has the same effect as the only cause
+ * @param parts what still differs after the causes, each with the difference that it makes alone
+ * @param leftKind how the left rule places keys, in words; empty if both rules are of one kind
+ * @param rightKind the same for the right rule
  */
 public record Diagnosis(
         List<Cause> causes, Optional<Change> setting, List<Cause> parts, String leftKind, String rightKind) {
@@ -111,8 +106,8 @@ public record Diagnosis(
     }
 
     /**
-     * The nodes of which a dialect hashes the id, since they have no attribute {@code server}, though their address is
-     * another one and would be placed otherwise. Builds two placements where a node has no such attribute.
+     * The nodes that a dialect places by their id, although their address would give other owners. They lack the
+     * attribute {@code server}. May build two placements.
      */
     public static List<Node> hashedById(Topology topology) {
         List<Node> nodes = topology.nodes().stream()
@@ -123,7 +118,7 @@ public record Diagnosis(
         if (!asks || nodes.isEmpty()) {
             return List.of();
         }
-        boolean alike = new Judge(TrialKeys.plain().keys().subList(0, TRIED))
+        boolean alike = new Comparison(TrialKeys.plain().keys().subList(0, TRIED))
                 .compare(topology, NodeChanges.withServers(topology))
                 .filter(rest -> rest.share().isZero())
                 .isPresent();
@@ -143,23 +138,23 @@ public record Diagnosis(
 
     /** The search. Not safe for several threads. */
     private static final class Search {
-        private final Judge judge;
+        private final Comparison comparison;
         private Topology left;
         private Topology right;
         private final List<Cause> causes = new ArrayList<>();
 
         Search(Topology left, Topology right, List<byte[]> keys) {
-            this.judge = new Judge(keys);
+            this.comparison = new Comparison(keys);
             this.left = left;
             this.right = right;
-            judge.keep(left);
-            judge.keep(right);
+            comparison.keep(left);
+            comparison.keep(right);
         }
 
         Diagnosis diagnosis() {
             Topology first = left;
             Topology second = right;
-            Rest rest = judge.compare(left, right).orElse(new Rest(Share.of(1, 1), false));
+            Rest rest = comparison.compare(left, right).orElse(new Rest(Share.of(1, 1), false));
             boolean open = true;
             while (open && causes.size() < MOST_CAUSES) {
                 Found best = best(rest);
@@ -173,8 +168,8 @@ public record Diagnosis(
             boolean whole = !causes.isEmpty() && rest.share().isZero();
             Optional<Change> setting =
                     whole && causes.size() == 1 ? setting(causes.get(0).change(), first, second) : Optional.empty();
-            String leftKind = Words.kind(left.rule().form(left));
-            String rightKind = Words.kind(right.rule().form(right));
+            String leftKind = ChangeText.kind(left.rule().form(left));
+            String rightKind = ChangeText.kind(right.rule().form(right));
             boolean kin = whole || leftKind.equals(rightKind);
             return new Diagnosis(
                     causes, setting, whole ? List.of() : parts(), kin ? "" : leftKind, kin ? "" : rightKind);
@@ -185,7 +180,7 @@ public record Diagnosis(
                 left = change.changed();
             } else {
                 right = change.changed();
-                judge.keep(right);
+                comparison.keep(right);
             }
         }
 
@@ -221,7 +216,7 @@ public record Diagnosis(
 
         private @Nullable Found tried(Change change) {
             boolean onLeft = change.side() == Side.LEFT;
-            return judge.compare(onLeft ? change.changed() : left, onLeft ? right : change.changed())
+            return comparison.compare(onLeft ? change.changed() : left, onLeft ? right : change.changed())
                     .map(rest -> new Found(change, rest))
                     .orElse(null);
         }
@@ -251,7 +246,7 @@ public record Diagnosis(
                 if (mixed || change.side() == Side.RIGHT || !names.add(change.name())) {
                     continue;
                 }
-                judge.compare(change.changed(), right)
+                comparison.compare(change.changed(), right)
                         .filter(rest -> !rest.share().isZero())
                         .ifPresent(rest -> parts.add(new Cause(change.flipped(), rest.share(), rest.exact())));
             }
@@ -263,7 +258,7 @@ public record Diagnosis(
             changes.addAll(
                     ParameterChanges.areOfOneDialect(from, to)
                             ? ParameterChanges.of(from, to)
-                            : RuleParts.of(from, to));
+                            : RuleChanges.of(from, to));
             return changes;
         }
 

@@ -1,12 +1,12 @@
 package dev.clockwise.difference;
 
 import dev.clockwise.Flow;
-import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
+import dev.clockwise.movement.ArcSweep;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.Residues;
@@ -20,16 +20,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The part of all keys that two placements of one key hash give different nodes, by integer arithmetic over the whole
- * space. Keys of placements that do not share their hash are counted: {@link KeyDifference}.
+ * Where two systems that should agree give a key to different servers. It is exact over all positions.
  *
- * @param share the part that differs; zero proves the two alike where it is exact
- * @param method {@link Method#EXACT}, but for some pairs of large tables, as {@link Movement#between} tells
- * @param first the lowest position that differs; empty where none does, or where it was not looked for because the two
- * divide the
- *     positions into too many classes
+ * <p>The two sides may have different names for one server; {@link NodeMatch} pairs them. Sides with different key
+ * hashes have no common positions, so {@link KeyDifference} counts keys for them.
+ *
+ * @param share the part of all keys on which they disagree; zero proves that they agree
+ * @param first the lowest position on which they disagree; of a table, only the first 2^20 entries are searched
  */
-public record Difference(Share share, Method method, Optional<Spot> first) {
+public record Difference(Share share, Optional<FirstPosition> first) {
 
     /** How many residues are looked through for the first position that differs. */
     private static final int MOST_RESIDUES = 1 << 20;
@@ -41,7 +40,7 @@ public record Difference(Share share, Method method, Optional<Spot> first) {
      * @param left the node on the left
      * @param right the node on the right
      */
-    public record Spot(Position position, Node left, Node right) {}
+    public record FirstPosition(Position position, Node left, Node right) {}
 
     /** Whether the two can be compared over the whole space. */
     public static boolean isExact(Placement left, Placement right) {
@@ -49,7 +48,7 @@ public record Difference(Share share, Method method, Optional<Spot> first) {
     }
 
     /**
-     * The difference of two placements of one key hash. O(points of both).
+     * Compares two placements of one key hash. O(points of both).
      *
      * @throws IllegalArgumentException if they cannot be {@linkplain #isExact compared exactly}
      */
@@ -65,44 +64,24 @@ public record Difference(Share share, Method method, Optional<Spot> first) {
                 share = share.plus(flow.share());
             }
         }
-        return new Difference(share, movement.method(), share.isZero() ? Optional.empty() : first(left, right, match));
+        return new Difference(share, share.isZero() ? Optional.empty() : first(left, right, match));
     }
 
-    /** One walk over the cells of both, with no object for each. */
+    /** Makes no flows, because a diagnosis compares large rings many times. */
     private static Difference between(Spans left, Spans right, NodeMatch match, KeyMeasure measure) {
         int[] same = sameNumbers(left, right, match);
         KeyMeasure.Tally tally = measure.tally();
-        Spot first = null;
-        long high = 0;
-        long low = 0;
-        for (int i = 0, j = 0; i < left.cells() && j < right.cells(); ) {
-            int order = compare(left.endHigh(i), left.endLow(i), right.endHigh(j), right.endLow(j));
-            long endHigh = order <= 0 ? left.endHigh(i) : right.endHigh(j);
-            long endLow = order <= 0 ? left.endLow(i) : right.endLow(j);
-            if (same[right.ownerNumber(j)] != left.ownerNumber(i)) {
+        List<FirstPosition> first = new ArrayList<>(1);
+        ArcSweep.forEach(left, right, (leftCell, rightCell, high, low, endHigh, endLow) -> {
+            if (same[right.ownerNumber(rightCell)] != left.ownerNumber(leftCell)) {
                 tally.add(high, low, endHigh, endLow);
-                if (first == null && isReached(measure, high, low, endHigh, endLow)) {
-                    first = new Spot(new Position(high, low), left.owner(i), right.owner(j));
+                // A narrow hash never reaches some positions. They add nothing, and they are not the first.
+                if (first.isEmpty() && !tally.share().isZero()) {
+                    first.add(new FirstPosition(new Position(high, low), left.owner(leftCell), right.owner(rightCell)));
                 }
             }
-            low = endLow + 1;
-            high = low == 0 ? endHigh + 1 : endHigh;
-            i += order <= 0 ? 1 : 0;
-            j += order >= 0 ? 1 : 0;
-        }
-        return new Difference(tally.share(), Method.EXACT, Optional.ofNullable(first));
-    }
-
-    /** Whether any key has a position from one to another. */
-    private static boolean isReached(KeyMeasure measure, long high, long low, long endHigh, long endLow) {
-        KeyMeasure.Tally tally = measure.tally();
-        tally.add(high, low, endHigh, endLow);
-        return !tally.share().isZero();
-    }
-
-    private static int compare(long highA, long lowA, long highB, long lowB) {
-        int order = Long.compareUnsigned(highA, highB);
-        return order != 0 ? order : Long.compareUnsigned(lowA, lowB);
+        });
+        return new Difference(tally.share(), first.stream().findFirst());
     }
 
     /** For the number of each owner on the right that of the same node on the left, or -1. */
@@ -119,14 +98,14 @@ public record Difference(Share share, Method method, Optional<Spot> first) {
         return same;
     }
 
-    private static Optional<Spot> first(Placement left, Placement right, NodeMatch match) {
+    private static Optional<FirstPosition> first(Placement left, Placement right, NodeMatch match) {
         List<Position> starts = new ArrayList<>();
         addStarts(left.ownership(), starts);
         addStarts(right.ownership(), starts);
         Collections.sort(starts);
         return starts.stream()
-                .map(position -> new Spot(position, left.ownerAt(position), right.ownerAt(position)))
-                .filter(spot -> !match.isSame(spot.left, spot.right))
+                .map(position -> new FirstPosition(position, left.ownerAt(position), right.ownerAt(position)))
+                .filter(found -> !match.isSame(found.left, found.right))
                 .findFirst();
     }
 

@@ -19,7 +19,7 @@ public final class KeyDifference {
      * @param right the node on the right
      */
     @SuppressWarnings("ArrayRecordComponent") // compared by nobody
-    public record Spot(byte[] key, Node left, Node right) {}
+    public record FirstKey(byte[] key, Node left, Node right) {}
 
     /** Who owns which key, by a placement or by what was recorded. */
     public interface Owners {
@@ -32,7 +32,7 @@ public final class KeyDifference {
     private final NodeMatch match;
     private long keys;
     private long different;
-    private Optional<Spot> first = Optional.empty();
+    private Optional<FirstKey> first = Optional.empty();
 
     /** A counter at zero. */
     public KeyDifference(Placement left, Owners right) {
@@ -49,7 +49,7 @@ public final class KeyDifference {
         if (!match.isSame(before, after)) {
             different++;
             if (first.isEmpty()) {
-                first = Optional.of(new Spot(Arrays.copyOfRange(bytes, offset, offset + length), before, after));
+                first = Optional.of(new FirstKey(Arrays.copyOfRange(bytes, offset, offset + length), before, after));
             }
         }
     }
@@ -65,7 +65,7 @@ public final class KeyDifference {
     }
 
     /** The first of these. */
-    public Optional<Spot> first() {
+    public Optional<FirstKey> first() {
         return first;
     }
 }

@@ -13,12 +13,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Changes of the nodes on the left, each towards what the nodes on the right have. Not safe for several threads. */
 final class NodeChanges {
@@ -38,7 +40,7 @@ final class NodeChanges {
     /** For each node on the left that is on the right too, that one. */
     private final Map<Node, Node> twins = new LinkedHashMap<>();
 
-    private final Candidates candidates = new Candidates();
+    private final PossibleChanges candidates = new PossibleChanges();
 
     private NodeChanges(Topology changed, Topology other) {
         left = changed;
@@ -89,8 +91,8 @@ final class NodeChanges {
     }
 
     private static String members(Topology topology, List<Node> only, List<Node> missing) {
-        String with = only.isEmpty() ? "" : " with " + Words.ids(only);
-        String without = missing.isEmpty() ? "" : (only.isEmpty() ? " without " : " and without ") + Words.ids(missing);
+        String with = only.isEmpty() ? "" : " with " + ChangeText.ids(only);
+        String without = missing.isEmpty() ? "" : (only.isEmpty() ? " without " : " and without ") + ChangeText.ids(missing);
         return topology.nodes().size() + with + without;
     }
 
@@ -124,14 +126,14 @@ final class NodeChanges {
     private static String weights(List<Node> nodes) {
         boolean equal = nodes.stream().map(Node::weight).distinct().count() == 1;
         if (equal) {
-            return Words.ids(nodes)
+            return ChangeText.ids(nodes)
                     + (nodes.size() == 1 ? " weighs " : " weigh ")
                     + nodes.get(0).weight().toPlainString();
         }
         List<Node> each = nodes.stream()
                 .map(node -> Node.of(node.id() + "=" + node.weight().toPlainString()))
                 .toList();
-        return Words.ids(each);
+        return ChangeText.ids(each);
     }
 
     /** The weights that the same nodes have on the other side. */
@@ -143,7 +145,7 @@ final class NodeChanges {
 
     private void order() {
         List<Node> other =
-                differing((node, twin) -> !equal(node.attribute(Listing.ORDER), twin.attribute(Listing.ORDER)));
+                differing((node, twin) -> !Objects.equals(node.attribute(Listing.ORDER), twin.attribute(Listing.ORDER)));
         boolean ids = twins.entrySet().stream()
                 .anyMatch(pair -> !pair.getKey().id().equals(pair.getValue().id()));
         if (other.isEmpty() && !ids) {
@@ -175,7 +177,7 @@ final class NodeChanges {
     }
 
     private static String place(Node node) {
-        return node.id() + " at " + Words.orNone(node.attribute(Listing.ORDER));
+        return node.id() + " at " + ChangeText.orNone(node.attribute(Listing.ORDER));
     }
 
     private static String list(Topology topology) {
@@ -192,7 +194,7 @@ final class NodeChanges {
         });
         names.remove(Listing.ORDER);
         for (String name : names) {
-            List<Node> other = differing((node, twin) -> !equal(node.attribute(name), twin.attribute(name)));
+            List<Node> other = differing((node, twin) -> !Objects.equals(node.attribute(name), twin.attribute(name)));
             if (!other.isEmpty()) {
                 Node first = other.get(0);
                 String more = other.size() == 1 ? "" : " (and " + (other.size() - 1) + " more)";
@@ -254,8 +256,8 @@ final class NodeChanges {
         Node first = other.get(0);
         candidates.add(
                 Aspect.SPELLING,
-                RuleParts.sample(left, first),
-                RuleParts.sample(right, other(first)),
+                RuleChanges.sample(left, first),
+                RuleChanges.sample(right, other(first)),
                 () -> changed(NodeChanges::spelledAs));
         if (left.rule().form(left) instanceof RingRule from
                 && right.rule().form(right) instanceof RingRule to
@@ -264,8 +266,8 @@ final class NodeChanges {
                 && !from.label().equals(to.label())) {
             candidates.add(
                     Aspect.SPELLING,
-                    RuleParts.sample(left, first) + " (" + from.label() + ")",
-                    RuleParts.sample(right, other(first)) + " (" + to.label() + ")",
+                    RuleChanges.sample(left, first) + " (" + from.label() + ")",
+                    RuleChanges.sample(right, other(first)) + " (" + to.label() + ")",
                     () -> Topology.of(
                             from.withLabel(to.label()),
                             changed(NodeChanges::spelledAs).nodes()));
@@ -312,23 +314,15 @@ final class NodeChanges {
                         : "");
     }
 
-    private interface Test {
-        boolean isMet(Node node, Node twin);
-    }
-
-    private interface Step {
-        Node of(Node node, Node twin);
-    }
-
-    private List<Node> differing(Test test) {
+    private List<Node> differing(BiPredicate<Node, Node> differ) {
         return twins.entrySet().stream()
-                .filter(pair -> test.isMet(pair.getKey(), pair.getValue()))
+                .filter(pair -> differ.test(pair.getKey(), pair.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private Topology changed(Step step) {
-        return each(left, node -> twins.containsKey(node) ? step.of(node, other(node)) : node);
+    private Topology changed(BinaryOperator<Node> step) {
+        return each(left, node -> twins.containsKey(node) ? step.apply(node, other(node)) : node);
     }
 
     private Topology left(List<Node> nodes) {
@@ -337,9 +331,5 @@ final class NodeChanges {
 
     private static Topology each(Topology topology, UnaryOperator<Node> step) {
         return Topology.of(topology.rule(), topology.nodes().stream().map(step).toList());
-    }
-
-    private static boolean equal(@Nullable String a, @Nullable String b) {
-        return a == null ? b == null : a.equals(b);
     }
 }

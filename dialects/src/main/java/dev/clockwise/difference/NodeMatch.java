@@ -69,7 +69,7 @@ public final class NodeMatch {
     }
 
     /** The id that the node has in the topology matched with; empty where that has no such node. */
-    public Optional<String> idOf(Node node) {
+    Optional<String> idOf(Node node) {
         if (node.isNone()) {
             return Optional.of(node.id());
         }

@@ -30,7 +30,7 @@ final class ParameterChanges {
 
     /** Each parameter of one dialect with which the right is placed otherwise; none where the dialects differ. */
     static List<Change> of(Topology left, Topology right) {
-        Candidates candidates = new Candidates();
+        PossibleChanges candidates = new PossibleChanges();
         if (areOfOneDialect(left, right)
                 && left.rule() instanceof DialectRule from
                 && right.rule() instanceof DialectRule to) {
@@ -41,8 +41,8 @@ final class ParameterChanges {
                     candidates.add(
                             Aspect.PARAMETER,
                             parameter.name(),
-                            Words.orNone(before),
-                            Words.orNone(after),
+                            ChangeText.orNone(before),
+                            ChangeText.orNone(after),
                             () -> with(left, from, parameter, after));
                 }
             }
@@ -54,7 +54,7 @@ final class ParameterChanges {
      * Each other value of a parameter of the left with which it may do as a right of another dialect, or of none, does.
      */
     static List<Change> settings(Topology changed, Topology other) {
-        Candidates candidates = new Candidates();
+        PossibleChanges candidates = new PossibleChanges();
         if (changed.rule() instanceof DialectRule from && !areOfOneDialect(changed, other)) {
             Optional<PositionHash> aim = keyHash(other);
             for (Dialect.Parameter parameter : from.dialect().parameters()) {
@@ -62,7 +62,7 @@ final class ParameterChanges {
                 for (String after : values(parameter, aim)) {
                     if (!before.equals(after)) {
                         candidates.add(
-                                Aspect.PARAMETER, parameter.name(), Words.orNone(before), Words.orNone(after), () -> {
+                                Aspect.PARAMETER, parameter.name(), ChangeText.orNone(before), ChangeText.orNone(after), () -> {
                                     Topology set = with(changed, from, parameter, after);
                                     Optional<PositionHash> keys = keyHash(set);
                                     boolean nearer = keys.equals(aim) || keys.equals(keyHash(changed));
@@ -80,7 +80,7 @@ final class ParameterChanges {
 
     /** Each other value of each parameter of a dialect that is a choice. */
     static List<Change> choices(Topology topology) {
-        Candidates candidates = new Candidates();
+        PossibleChanges candidates = new PossibleChanges();
         if (topology.rule() instanceof DialectRule from) {
             for (Dialect.Parameter parameter : from.dialect().parameters()) {
                 String before = value(from, parameter);
@@ -89,7 +89,7 @@ final class ParameterChanges {
                         candidates.add(
                                 Aspect.PARAMETER,
                                 parameter.name(),
-                                Words.orNone(before),
+                                ChangeText.orNone(before),
                                 after,
                                 () -> with(topology, from, parameter, after));
                     }
@@ -101,7 +101,7 @@ final class ParameterChanges {
 
     /** Every other dialect over the same nodes, with the standard values of its parameters or one other value. */
     static List<Change> dialects(Topology topology) {
-        Candidates candidates = new Candidates();
+        PossibleChanges candidates = new PossibleChanges();
         String before = topology.rule().type();
         for (Dialect dialect : Dialects.all()) {
             addDialect(candidates, topology, before, dialect, Map.of());
@@ -117,7 +117,7 @@ final class ParameterChanges {
     }
 
     private static void addDialect(
-            Candidates candidates, Topology topology, String before, Dialect dialect, Map<String, String> values) {
+            PossibleChanges candidates, Topology topology, String before, Dialect dialect, Map<String, String> values) {
         String with = values.isEmpty()
                 ? ""
                 : " " + values.toString().replace("{", "{ ").replace("=", ": ").replace("}", " }");

@@ -49,7 +49,7 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void publicTypesAreImmutableButForTheCounter() {
+    void publicTypesAreImmutableExceptTheCounter() {
         fields().that()
                 .areDeclaredInClassesThat()
                 .arePublic()

@@ -88,9 +88,9 @@ class ClientDialectsTest {
     @Test
     void aProductIsRoundedInDoublePrecision() {
         PointCount.Fleet fleet = new PointCount.Fleet(50, 1, BigDecimal.ONE, 2);
-        assertThat(FloatCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.29"))).isEqualTo(14);
-        assertThat(FloatCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.31"))).isEqualTo(16);
-        assertThat(FloatCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.001")))
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.29"))).isEqualTo(14);
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.31"))).isEqualTo(16);
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.001")))
                 .isZero();
     }
 }

@@ -9,7 +9,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialects;
-import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.RoundedPointCount;
 import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.difference.Change.Side;
@@ -157,8 +157,8 @@ class DiagnosisTest {
     void floatRounding() {
         List<Node> servers = servers(25);
         Change change = cause(
-                Topology.of(ketama().withCount(FloatCount.SHARE_SINGLE), servers),
-                Topology.of(ketama().withCount(FloatCount.SHARE_DOUBLE), servers));
+                Topology.of(ketama().withCount(RoundedPointCount.SHARE_SINGLE), servers),
+                Topology.of(ketama().withCount(RoundedPointCount.SHARE_DOUBLE), servers));
         assertThat(change.aspect()).isEqualTo(Aspect.ROUNDING);
         assertThat(change.left()).isEqualTo("10.0.0.10:11211 with 156 points (share-single)");
         assertThat(change.right()).isEqualTo("10.0.0.10:11211 with 160 points (share-double)");

@@ -2,14 +2,13 @@ package dev.clockwise.difference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.RoundedPointCount;
 import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.hash.DigestCut;
@@ -84,8 +83,8 @@ class DifferenceTest {
     @Test
     void singlePrecision() {
         List<Node> servers = servers(25, "10.0.0.%d:11211");
-        Topology single = of(ketama().withCount(FloatCount.SHARE_SINGLE), servers);
-        Topology twice = of(ketama().withCount(FloatCount.SHARE_DOUBLE), servers);
+        Topology single = of(ketama().withCount(RoundedPointCount.SHARE_SINGLE), servers);
+        Topology twice = of(ketama().withCount(RoundedPointCount.SHARE_DOUBLE), servers);
         assertThat(Placement.of(single).footprint().points()).isEqualTo(25 * 156);
         assertThat(Placement.of(twice).footprint().points()).isEqualTo(25 * 160);
         assertThat(differing(single, twice)).isBetween(0.015, 0.03);
@@ -126,11 +125,11 @@ class DifferenceTest {
         Topology right = of(rule.withBoundary(Boundary.STRICTLY_AFTER), left.nodes());
         Difference difference = Difference.between(Placement.of(left), Placement.of(right));
         assertThat(difference.share().toDouble()).isCloseTo(0.02, org.assertj.core.data.Offset.offset(1e-9));
-        Difference.Spot first = difference.first().orElseThrow();
+        Difference.FirstPosition first = difference.first().orElseThrow();
         assertThat(first.position()).isEqualTo(dev.clockwise.Position.of(10));
         assertThat(first.left().id() + first.right().id()).isEqualTo("ab");
         assertThat(Difference.between(Placement.of(left), Placement.of(left)))
-                .isEqualTo(new Difference(Share.ZERO, Method.EXACT, Optional.empty()));
+                .isEqualTo(new Difference(Share.ZERO, Optional.empty()));
     }
 
     private static Node at(String id, long point) {
@@ -162,7 +161,7 @@ class DifferenceTest {
         List<RingRule> rules = new ArrayList<>();
         Stream.of(Boundary.values()).forEach(each -> rules.add(ketama().withBoundary(each)));
         Stream.of(Tie.values()).forEach(each -> rules.add(ketama().withTie(each)));
-        Stream.of(FloatCount.values()).forEach(each -> rules.add(ketama().withCount(each)));
+        Stream.of(RoundedPointCount.values()).forEach(each -> rules.add(ketama().withCount(each)));
         Stream.of(40, 100, 1024).forEach(each -> rules.add(ketama().withPoints(each)));
         Stream.of("{socket}-{i}", "{host:short}-{i}", "{id}{i}", "{id}#{i}")
                 .forEach(each -> rules.add(ketama().withLabel(each)));

@@ -9,13 +9,10 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.difference.Difference;
-import dev.clockwise.difference.KeyDifference;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,12 +30,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "adopt",
         description = {
-            "Writes a topology that keeps the map of another system's rule in the document, so that leaving the rule"
-                    + " moves nothing and later changes are planned.",
-            "A ring becomes a ring of given points, a table a slot table, numbered buckets those of jump. Before anything"
-                    + " is written the owners are compared: over the whole space where both sides share hash and space,"
-                    + " as rings do, and slot by slot where a table was divided (exact); for 100,000 keys where buckets"
-                    + " became those of jump (counted). The input is not changed."
+            "Writes the map of another system's rule into a topology, so that you can leave the rule and no key moves.",
+            "A ring becomes a ring of given points. A table becomes a slot table. Numbered buckets become jump. The"
+                    + " owners are compared before anything is written: exactly for rings and tables, and by 100,000"
+                    + " keys for jump. The input is not changed."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -70,10 +66,15 @@ public final class AdoptCommand implements Callable<Integer> {
     public Integer call() {
         NamedTopology named = TopologyOptions.readFile(document);
         Topology adopted = Phase.of(terminal, "adopting", () -> Adoption.of(named.topology()));
-        String proof = proof(named.topology(), adopted);
+        AdoptReport report = new AdoptReport(
+                adopted.rule().type(),
+                adopted.nodes().stream().mapToLong(node -> node.points().size()).sum(),
+                TopologyDocument.pointField(adopted.rule()).orElse("points"),
+                adopted.epoch(),
+                prove(named.topology(), adopted));
         if (out == null) {
             terminal.out().print(TopologyDocument.write(adopted, DocumentFormat.YAML));
-            terminal.error().println(proof);
+            terminal.error().println(AdoptText.proof(report));
             return Exit.FINE;
         }
         boolean json = out.toString().toLowerCase(Locale.ROOT).endsWith(".json");
@@ -86,41 +87,24 @@ public final class AdoptCommand implements Callable<Integer> {
             }
             files.commit();
         }
-        terminal.out().line(proof);
-        terminal.out()
-                .line("written to " + Text.plain(out.toString()) + ": "
-                        + adopted.rule().type() + " of "
-                        + Text.count(adopted.nodes().stream()
-                                .mapToLong(node -> node.points().size())
-                                .sum())
-                        + " " + TopologyDocument.pointField(adopted.rule()).orElse("points") + ", epoch "
-                        + adopted.epoch());
+        terminal.out().line(AdoptText.proof(report));
+        terminal.out().line(AdoptText.written(report, out));
         return Exit.FINE;
     }
 
-    /** What was proved, in words; a difference is a defect of ours. */
-    private String proof(Topology before, Topology after) {
+    /** Proves that no key moves. Returns how many keys were compared, or 0 for an exact proof. */
+    private int prove(Topology before, Topology after) {
         Placement left = TopologyOptions.place(terminal, before);
         Placement right = TopologyOptions.place(terminal, after);
-        if (Difference.isExact(left, right)) {
-            return kept(Difference.between(left, right).share().isZero(), before, "exact");
-        }
-        Optional<Boolean> same = Adoption.haveSameOwners(left, right);
-        if (same.isPresent()) {
-            return kept(same.get(), before, "exact");
-        }
-        KeyDifference keys = new KeyDifference(left, right::owner);
-        for (int i = 0; i < KEYS; i++) {
-            byte[] key = ("user:" + i).getBytes(StandardCharsets.UTF_8);
-            keys.add(key, 0, key.length);
-        }
-        return kept(keys.different() == 0, before, Text.count(KEYS) + " keys counted");
-    }
-
-    private static String kept(boolean same, Topology before, String how) {
+        Optional<Boolean> exact = Difference.isExact(left, right)
+                ? Optional.of(Difference.between(left, right).share().isZero())
+                : Adoption.haveSameOwners(left, right);
+        boolean same = exact.orElseGet(() -> IntStream.range(0, KEYS)
+                .mapToObj(i -> "user:" + i)
+                .allMatch(key -> left.owner(key).id().equals(right.owner(key).id())));
         if (!same) {
             throw new IllegalStateException("what was adopted from " + before + " has other owners");
         }
-        return "every key keeps its node (" + how + ")";
+        return exact.isPresent() ? 0 : KEYS;
     }
 }

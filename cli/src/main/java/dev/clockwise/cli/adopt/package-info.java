@@ -1,5 +1,8 @@
 /**
- * The verb {@code adopt}.
+ * The verb {@code adopt}: leave another system's rule without moving a key.
+ *
+ * <p>{@code AdoptCommand} gets the new topology from {@link dev.clockwise.dialect.Adoption}, proves that the owners are
+ * the same, and writes it. It makes an {@code AdoptReport}, which {@code AdoptText} puts into words.
  */
 @NullMarked
 package dev.clockwise.cli.adopt;

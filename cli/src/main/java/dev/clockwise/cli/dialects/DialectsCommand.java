@@ -3,9 +3,9 @@ package dev.clockwise.cli.dialects;
 import dev.clockwise.cli.options.NearNames;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialects;
+import dev.clockwise.topology.text.Wording;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,22 +36,13 @@ public final class DialectsCommand implements Runnable {
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
 
-    @Option(names = "--markdown", description = "The list as docs/dialects.md has it.")
-    private boolean markdown;
-
     public DialectsCommand(Terminal terminal) {
         this.terminal = terminal;
     }
 
     @Override
     public void run() {
-        if (markdown && (json || name != null)) {
-            throw new Fault("--markdown prints all dialects in one form: leave out " + (json ? "--json" : "the name")
-                    + " or --markdown");
-        }
-        if (markdown) {
-            terminal.out().print(DialectsMarkdown.text());
-        } else if (json) {
+        if (json) {
             DialectsJson.print(name == null ? null : named(name), terminal);
         } else if (name == null) {
             DialectsText.list(terminal);
@@ -62,7 +53,7 @@ public final class DialectsCommand implements Runnable {
 
     private static Dialect named(String name) {
         return Dialects.named(name)
-                .orElseThrow(() -> new Fault("there is no dialect \"" + Text.plain(name)
+                .orElseThrow(() -> new Fault("there is no dialect \"" + Wording.plain(name)
                         + "\": "
                         + NearNames.remedy(
                                 name,

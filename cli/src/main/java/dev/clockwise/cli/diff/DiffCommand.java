@@ -124,17 +124,14 @@ public final class DiffCommand implements Callable<Integer> {
                 match.pairs(right.topology()).stream()
                         .filter(NodeMatch.Pair::isByAddress)
                         .toList());
-        DiffReport plain = new DiffReport(side(left.name(), before), side(right.name(), after), nodes, exact, sample.counted, null);
-        if (plain.isAlike()) {
-            return plain;
-        }
-        Diagnosis diagnosis = cause(() -> Diagnosis.of(left.topology(), right.topology(), sample.kept));
-        return new DiffReport(plain.left(), plain.right(), nodes, exact, sample.counted, diagnosis);
+        boolean alike = exact == null ? sample.isAlike() : exact.share().isZero();
+        Diagnosis diagnosis = alike ? null : cause(() -> Diagnosis.of(left.topology(), right.topology(), sample.kept));
+        return new DiffReport(side(left), side(right), nodes, before.keyHash().space(), exact, sample.counted, diagnosis);
     }
 
-    private static DiffReport.Side side(String name, Placement placement) {
-        Topology topology = placement.topology();
-        return new DiffReport.Side(name, placement, topology.nodes().size(), Diagnosis.hashedById(topology));
+    private static DiffReport.Side side(NamedTopology named) {
+        Topology topology = named.topology();
+        return new DiffReport.Side(named.name(), topology.rule().type(), topology.nodes().size(), Diagnosis.hashedById(topology));
     }
 
     private DiffReport ofOwners(NamedTopology left, Path file) {
@@ -152,11 +149,12 @@ public final class DiffCommand implements Callable<Integer> {
                         recorded.keys().subList(0, tried),
                         recorded.owners().subList(0, tried)));
         return new DiffReport(
-                side(left.name(), placement),
+                side(left),
                 new DiffReport.Side(file.toString(), null, (int) nodes, List.of()),
                 new DiffReport.Nodes(List.of(), recorded.unmatched(), recorded.byAddress()),
+                placement.keyHash().space(),
                 null,
-                List.of(new DiffReport.Counted("", counted)),
+                List.of(DiffReport.KeyCount.of("", counted)),
                 diagnosis);
     }
 
@@ -168,7 +166,7 @@ public final class DiffCommand implements Callable<Integer> {
     private static final class Sample implements KeyLines.Sink {
         private final Placement left;
         private final Placement right;
-        private final List<DiffReport.Counted> counted = new ArrayList<>();
+        private final List<DiffReport.KeyCount> counted = new ArrayList<>();
         private final List<byte[]> kept = new ArrayList<>();
         private KeyDifference current;
 
@@ -193,12 +191,12 @@ public final class DiffCommand implements Callable<Integer> {
 
         /** Ends the keys of one kind. */
         void end(String words) {
-            counted.add(new DiffReport.Counted(words, current));
+            counted.add(DiffReport.KeyCount.of(words, current));
             current = new KeyDifference(left, right::owner);
         }
 
         boolean isAlike() {
-            return counted.stream().allMatch(each -> each.difference().different() == 0);
+            return counted.stream().allMatch(each -> each.different() == 0);
         }
     }
 }

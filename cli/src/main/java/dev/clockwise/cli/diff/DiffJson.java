@@ -1,5 +1,6 @@
 package dev.clockwise.cli.diff;
 
+import dev.clockwise.Method;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.Cause;
 import dev.clockwise.difference.Change;
@@ -56,15 +57,15 @@ final class DiffJson {
         }
         json.object("exact", () -> {
             json.share(exact.share());
-            json.text("method", exact.method().toString());
+            json.text("method", Method.EXACT.toString());
             exact.first()
-                    .ifPresent(spot -> json.object(
+                    .ifPresent(first -> json.object(
                             "first",
                             () -> json.text(
                                             "position",
-                                            spot.position().toBigInteger().toString())
-                                    .node("left", spot.left())
-                                    .node("right", spot.right())));
+                                            first.position().toBigInteger().toString())
+                                    .node("left", first.left())
+                                    .node("right", first.right())));
         });
     }
 
@@ -74,26 +75,17 @@ final class DiffJson {
             return;
         }
         json.object("keys", () -> {
-            json.number(
-                            "keys",
-                            diff.keys().stream()
-                                    .mapToLong(each -> each.difference().keys())
-                                    .sum())
-                    .number("different", diff.different());
-            diff.keys().stream()
-                    .map(DiffReport.Counted::difference)
-                    .flatMap(each -> each.first().stream())
-                    .findFirst()
-                    .ifPresent(this::first);
+            json.number("keys", diff.countedKeys()).number("different", diff.differentKeys());
+            diff.firstKey().ifPresent(this::first);
         });
     }
 
-    private void first(KeyDifference.Spot spot) {
+    private void first(KeyDifference.FirstKey first) {
         json.object(
                 "first",
-                () -> json.key(spot.key(), 0, spot.key().length)
-                        .node("left", spot.left())
-                        .node("right", spot.right()));
+                () -> json.key(first.key(), 0, first.key().length)
+                        .node("left", first.left())
+                        .node("right", first.right()));
     }
 
     private void diagnosis() {
@@ -111,7 +103,7 @@ final class DiffJson {
                             "setting",
                             () -> json.text("side", setting.side().toString())
                                     .text("parameter", setting.name())
-                                    .text("value", DiffText.wanted(setting))));
+                                    .text("value", setting.wanted())));
             json.array("parts", diagnosis.parts(), this::cause);
             json.flag("differentKinds", diagnosis.isOfDifferentKinds());
         });

@@ -1,14 +1,14 @@
 package dev.clockwise.cli.diff;
 
-import dev.clockwise.Method;
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Space;
 import dev.clockwise.difference.Diagnosis;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.difference.KeyDifference;
+import dev.clockwise.difference.KeyDifference.FirstKey;
 import dev.clockwise.difference.NodeMatch;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,73 +17,67 @@ import org.jspecify.annotations.Nullable;
  * @param left what is on the left
  * @param right what is on the right
  * @param nodes which node is which
- * @param exact the difference over the whole space; null where the two do not share it
- * @param keys the difference over keys; empty where none were counted
- * @param diagnosis why they differ; null where they are alike
+ * @param space the space of the positions on the left
+ * @param exact the difference over the whole space; null if the two do not share it
+ * @param keys the difference over keys; empty if none were counted
+ * @param diagnosis why they differ; null if they are alike
  */
 record DiffReport(
         Side left,
         Side right,
         Nodes nodes,
+        Space space,
         @Nullable Difference exact,
-        List<Counted> keys,
+        List<KeyCount> keys,
         @Nullable Diagnosis diagnosis) {
 
     /**
-     * A side as people know it.
+     * One of the two sides.
      *
      * @param name its name
-     * @param placement its placement; null for recorded owners
+     * @param rule the name of its rule; null for recorded owners
      * @param nodes how many nodes it has
-     * @param hashedById nodes of which the id is hashed though an address is known
+     * @param hashedById nodes whose id is hashed although they have an address
      */
-    record Side(String name, @Nullable Placement placement, int nodes, List<Node> hashedById) {
-
-        /** The word for its placement; null for recorded owners. */
-        @Nullable
-        String rule() {
-            return placement == null ? null : placement.topology().rule().type();
-        }
-    }
+    record Side(String name, @Nullable String rule, int nodes, List<Node> hashedById) {}
 
     /**
      * Which node on the right is which on the left.
      *
-     * @param onlyLeft nodes on the left that are none on the right; empty where the right does not list its nodes
-     * @param onlyRight nodes on the right that are none on the left
-     * @param byAddress nodes that are the same by their address, and not by their ids
+     * @param onlyLeft nodes that the right lacks; empty for recorded owners
+     * @param onlyRight nodes that the left lacks
+     * @param byAddress nodes that have the same address but different ids
      */
     record Nodes(List<Node> onlyLeft, List<Node> onlyRight, List<NodeMatch.Pair> byAddress) {}
 
     /**
-     * Keys that were counted.
+     * One set of keys that was counted.
      *
-     * @param words which keys, in words; empty for those that the user gave
-     * @param difference how many of them differ
+     * @param words which keys; empty for those that the user gave
+     * @param keys how many there are
+     * @param different how many of them differ
+     * @param first the first that differs
      */
-    record Counted(String words, KeyDifference difference) {}
+    record KeyCount(String words, long keys, long different, Optional<FirstKey> first) {
 
-    /** The space of the positions on the left. */
-    Space space() {
-        Placement placement = left.placement;
-        if (placement == null) {
-            throw new IllegalStateException("the left is a topology");
+        static KeyCount of(String words, KeyDifference counter) {
+            return new KeyCount(words, counter.keys(), counter.different(), counter.first());
         }
-        return placement.keyHash().space();
     }
 
-    /** Whether the two were compared over the whole space, by integers. */
-    boolean isExact() {
-        return exact != null && exact.method() == Method.EXACT;
-    }
-
-    /** Whether every key has the same node on both sides, as far as was looked. */
     boolean isAlike() {
-        return exact != null ? exact.share().isZero() : different() == 0;
+        return diagnosis == null;
     }
 
-    /** How many of the keys counted differ. */
-    long different() {
-        return keys.stream().mapToLong(each -> each.difference.different()).sum();
+    long countedKeys() {
+        return keys.stream().mapToLong(KeyCount::keys).sum();
+    }
+
+    long differentKeys() {
+        return keys.stream().mapToLong(KeyCount::different).sum();
+    }
+
+    Optional<FirstKey> firstKey() {
+        return keys.stream().flatMap(count -> count.first().stream()).findFirst();
     }
 }

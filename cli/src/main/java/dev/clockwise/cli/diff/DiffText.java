@@ -4,13 +4,13 @@ import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.difference.Cause;
 import dev.clockwise.difference.Change;
 import dev.clockwise.difference.Diagnosis;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.difference.NodeMatch;
 import dev.clockwise.topology.json.PublicAddress;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -41,14 +41,12 @@ final class DiffText {
         if (exact != null) {
             Space space = diff.space();
             exact.first()
-                    .ifPresent(spot -> line("first position  " + space.format(spot.position()) + ": "
-                            + Text.id(spot.left()) + " on the left, " + Text.id(spot.right()) + " on the right"));
+                    .ifPresent(first -> line("first position  " + space.format(first.position()) + ": "
+                            + Wording.id(first.left()) + " on the left, " + Wording.id(first.right()) + " on the right"));
         }
-        diff.keys().stream()
-                .flatMap(counted -> counted.difference().first().stream())
-                .findFirst()
-                .ifPresent(spot -> line("first key       " + Text.key(spot.key(), 0, spot.key().length) + ": "
-                        + Text.id(spot.left()) + " on the left, " + Text.id(spot.right()) + " on the right"));
+        diff.firstKey()
+                .ifPresent(first -> line("first key       " + Wording.key(first.key(), 0, first.key().length) + ": "
+                        + Wording.id(first.left()) + " on the left, " + Wording.id(first.right()) + " on the right"));
         Diagnosis diagnosis = diff.diagnosis();
         if (diagnosis != null) {
             diagnosis(diagnosis);
@@ -57,8 +55,8 @@ final class DiffText {
 
     private static String side(DiffReport.Side side) {
         String rule = side.rule();
-        return Text.plain(side.name()) + ": " + (rule == null ? "recorded owners, " : rule + " over ")
-                + Text.plural(side.nodes(), "node");
+        return Wording.plain(side.name()) + ": " + (rule == null ? "recorded owners, " : rule + " over ")
+                + Wording.plural(side.nodes(), "node");
     }
 
     private void nodes() {
@@ -66,11 +64,10 @@ final class DiffText {
         only("right", diff.nodes().onlyRight());
         List<NodeMatch.Pair> pairs = diff.nodes().byAddress();
         if (!pairs.isEmpty()) {
-            String named = pairs.stream()
-                    .limit(NAMED)
-                    .map(pair -> Text.id(pair.matched()) + " is " + Text.id(pair.other()))
-                    .collect(Collectors.joining(", "));
-            line("matched by address: " + named + more(pairs.size()));
+            List<String> named = pairs.stream()
+                    .map(pair -> Wording.id(pair.matched()) + " is " + Wording.id(pair.other()))
+                    .toList();
+            line("matched by address: " + Wording.list(named, NAMED));
         }
         hashedById("left", diff.left());
         hashedById("right", diff.right());
@@ -78,29 +75,24 @@ final class DiffText {
 
     private void only(String side, List<Node> nodes) {
         if (!nodes.isEmpty()) {
-            String named = nodes.stream().limit(NAMED).map(Text::id).collect(Collectors.joining(", "));
-            line("only on the " + side + ": " + named + more(nodes.size()));
+            line("only on the " + side + ": " + Wording.list(nodes.stream().map(Wording::id).toList(), NAMED));
         }
-    }
-
-    private static String more(int size) {
-        return size <= NAMED ? "" : " and " + Text.count(size - NAMED) + " more";
     }
 
     private void hashedById(String side, DiffReport.Side of) {
         if (!of.hashedById().isEmpty()) {
             Node node = of.hashedById().get(0);
             int others = of.hashedById().size() - 1;
-            line("note: " + Text.id(node) + (others == 0 ? "" : " and " + Text.plural(others, "other node"))
-                    + " on the " + side + " have no server, so " + of.rule() + " hashes the id " + Text.id(node)
-                    + ", not the address " + Text.plain(String.valueOf(PublicAddress.of(node))));
+            line("note: " + Wording.id(node) + (others == 0 ? "" : " and " + Wording.plural(others, "other node"))
+                    + " on the " + side + " have no server, so " + of.rule() + " hashes the id " + Wording.id(node)
+                    + ", not the address " + Wording.plain(String.valueOf(PublicAddress.of(node))));
         }
     }
 
     private String verdict() {
         Difference exact = diff.exact();
         if (diff.isAlike()) {
-            return diff.isExact()
+            return exact != null
                     ? "Alike: every key has the same node (exact)"
                     : "Alike: " + keys(true) + " have the same node (counted)";
         }
@@ -108,28 +100,28 @@ final class DiffText {
             return "They differ: " + keys(false) + " (counted)";
         }
         boolean given = diff.keys().stream().anyMatch(counted -> counted.words().isEmpty());
-        return "They differ: " + part(exact.share(), true) + " (" + exact.method() + ")"
+        return "They differ: " + part(exact.share(), true) + " (exact)"
                 + (given ? "; " + keys(false) + " (counted)" : "");
     }
 
     private String keys(boolean alike) {
-        List<DiffReport.Counted> kinds = diff.keys();
+        List<DiffReport.KeyCount> kinds = diff.keys();
         return kinds.stream()
                 .filter(counted -> alike
                         || counted.equals(kinds.get(0))
-                        || counted.difference().different() > 0)
-                .map(counted -> (alike ? "" : Text.count(counted.difference().different()) + " of ")
-                        + Text.plural(counted.difference().keys(), "key")
-                        + (counted.words().isEmpty() ? "" : ", " + Text.plain(counted.words())))
+                        || counted.different() > 0)
+                .map(counted -> (alike ? "" : Wording.count(counted.different()) + " of ")
+                        + Wording.plural(counted.keys(), "key")
+                        + (counted.words().isEmpty() ? "" : ", " + Wording.plain(counted.words())))
                 .collect(Collectors.joining("; "));
     }
 
     /** A part of all keys for people: a percentage, or how many where that is next to nothing. */
     private static String part(Share share, boolean exact) {
         if (exact) {
-            return Text.isTiny(share) ? Text.outOf(share) + " positions" : Text.percent(share) + " of keys";
+            return Wording.isTiny(share) ? Wording.outOf(share) + " positions" : Wording.percent(share) + " of keys";
         }
-        return Text.outOf(share) + " keys tried";
+        return Wording.outOf(share) + " keys tried";
     }
 
     private void diagnosis(Diagnosis diagnosis) {
@@ -142,7 +134,7 @@ final class DiffText {
         diagnosis
                 .setting()
                 .ifPresent(setting -> line(INDENT + "on the " + setting.side() + " set " + setting.name() + ": "
-                        + Text.plain(wanted(setting))));
+                        + Wording.plain(setting.wanted())));
         if (diagnosis.isWhole()) {
             return;
         }
@@ -165,14 +157,13 @@ final class DiffText {
         if (diff.right().rule() != null) {
             return "no single change explains it";
         }
-        long keys = diff.keys().get(0).difference().keys();
-        return keys < Diagnosis.LEAST_OWNERS
+        return diff.countedKeys() < Diagnosis.LEAST_OWNERS
                 ? "not looked for: that takes " + Diagnosis.LEAST_OWNERS + " keys or more"
                 : "none found: no dialect gives these owners with the nodes and weights on the left";
     }
 
     private static String sides(Change change) {
-        return change.name() + ": " + Text.plain(change.left()) + " on the left, " + Text.plain(change.right())
+        return change.name() + ": " + Wording.plain(change.left()) + " on the left, " + Wording.plain(change.right())
                 + " on the right";
     }
 
@@ -184,13 +175,8 @@ final class DiffText {
         return "with " + changes + " changed "
                 + (cause.exact()
                         ? "the two are alike (exact)"
-                        : "all " + Text.outOf(cause.rest()).replaceFirst(".* of ", "")
+                        : "all " + Wording.count(cause.rest().denominator().longValueExact())
                                 + " keys tried have the same node");
-    }
-
-    /** The value that the side which a change is of would have. */
-    static String wanted(Change change) {
-        return change.side() == Change.Side.LEFT ? change.right() : change.left();
     }
 
     private void line(String text) {

@@ -5,8 +5,8 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.difference.NodeMatch;
+import dev.clockwise.topology.text.Wording;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,11 +43,11 @@ record RecordedOwners(List<byte[]> keys, List<String> owners, List<Node> unmatch
             if (tab < offset || tab == offset + length - 1) {
                 throw new Fault("owners file " + file + ", line " + (keys.size() + 1)
                         + ": a line must be KEY, a tab and OWNER (was \""
-                        + Text.cut(Text.key(bytes, offset, length), 60)
+                        + Wording.cut(Wording.key(bytes, offset, length), 60)
                         + "\"): write one key a line, as clockwise owner prints it");
             }
             if (keys.size() == MAX_KEYS) {
-                throw new Fault("owners file " + file + " must have at most " + Text.count(MAX_KEYS)
+                throw new Fault("owners file " + file + " must have at most " + Wording.count(MAX_KEYS)
                         + " lines (has more): compare a part of them");
             }
             String owner = new String(bytes, tab + 1, offset + length - tab - 1, StandardCharsets.UTF_8);

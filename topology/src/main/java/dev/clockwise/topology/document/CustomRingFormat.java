@@ -1,7 +1,7 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.Space;
-import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.RoundedPointCount;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -32,7 +32,7 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
 
     /** How weights become numbers of points, exactly or as other systems work it out, by its word. */
     private static final Map<String, PointCount> COUNTS = Stream.<PointCount>concat(
-                    Arrays.stream(WeightCount.values()), Arrays.stream(FloatCount.values()))
+                    Arrays.stream(WeightCount.values()), Arrays.stream(RoundedPointCount.values()))
             .collect(Collectors.toMap(PointCount::toString, count -> count, (a, b) -> a, LinkedHashMap::new));
 
     @Override

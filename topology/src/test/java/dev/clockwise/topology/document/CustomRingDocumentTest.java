@@ -9,7 +9,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.dialect.Dialects;
-import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.RoundedPointCount;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -176,7 +176,7 @@ class CustomRingDocumentTest {
     }
 
     static Stream<PointCount> counts() {
-        return Stream.concat(Stream.of(WeightCount.values()), Stream.of(FloatCount.values()));
+        return Stream.concat(Stream.of(WeightCount.values()), Stream.of(RoundedPointCount.values()));
     }
 
     @ParameterizedTest

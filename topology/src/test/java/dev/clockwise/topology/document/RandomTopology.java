@@ -5,7 +5,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.RoundedPointCount;
 import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
@@ -130,7 +130,7 @@ final class RandomTopology {
             "S{index}-{i}");
 
     private static final List<PointCount> COUNTS = Stream.<PointCount>concat(
-                    Arrays.stream(WeightCount.values()), Arrays.stream(FloatCount.values()))
+                    Arrays.stream(WeightCount.values()), Arrays.stream(RoundedPointCount.values()))
             .toList();
 
     private final SplittableRandom random;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
-import dev.clockwise.dialect.FloatCount;
+import dev.clockwise.dialect.RoundedPointCount;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.RingRule;
@@ -84,7 +84,7 @@ class TopologyFormatTest {
         }
         assertThat(format).contains("`" + DialectFormat.FIELD + "`", "`" + Listing.ORDER + "`");
         assertThat(format).contains(names.stream().map(name -> "`" + name + "`").toList());
-        Stream<Object[]> words = Stream.of(WeightCount.values(), FloatCount.values(), Tie.values(), Boundary.values());
+        Stream<Object[]> words = Stream.of(WeightCount.values(), RoundedPointCount.values(), Tie.values(), Boundary.values());
         assertThat(format)
                 .contains(
                         words.flatMap(Stream::of).map(word -> "`" + word + "`").toList());

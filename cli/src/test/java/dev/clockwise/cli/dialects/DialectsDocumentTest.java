@@ -1,19 +1,26 @@
 package dev.clockwise.cli.dialects;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 
-/** Dialects as the document {@code docs/dialects.md}. */
-final class DialectsMarkdown {
+/** Makes the text of {@code docs/dialects.md} from the code, and compares the two. */
+class DialectsDocumentTest {
 
     private static final String HEAD = """
             # Dialects
 
-            The rules by which other systems place keys, each under the name that documents and command lines use. This list is
-            what `clockwise dialects --markdown` prints; `clockwise dialects NAME` shows one.
+            The rules by which other systems place keys, each under the name that documents and command lines use.
+            `clockwise dialects` lists them, and `clockwise dialects NAME` shows one. `DialectsDocumentTest` makes this page.
+            To add a dialect, follow [these three steps](../dialects/src/main/java/dev/clockwise/dialect/package-info.java).
 
             A placement names its dialect where others have a type, as in `placement: { dialect: libmemcached-modula }`; see
             [the topology document](formats/topology-v1.md#dialects). Where a dialect asks for the order of nodes, those given by
@@ -23,16 +30,17 @@ final class DialectsMarkdown {
 
     private final StringBuilder out = new StringBuilder(HEAD);
 
-    private DialectsMarkdown() {}
-
-    /** The whole document. */
-    static String text() {
-        DialectsMarkdown markdown = new DialectsMarkdown();
-        markdown.dialects();
-        markdown.parameters();
-        markdown.attributes();
-        markdown.refused();
-        return markdown.out.toString();
+    @Test
+    void theDocumentTellsEveryDialect() throws IOException {
+        dialects();
+        parameters();
+        attributes();
+        refused();
+        Files.writeString(Path.of("target/dialects.md"), out);
+        assertThat(Files.readString(Path.of("../docs/dialects.md")))
+                .as("to update the document, run: cp cli/target/dialects.md docs/")
+                .isEqualTo(out.toString());
+        assertThat(HEAD.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(120));
     }
 
     private void dialects() {

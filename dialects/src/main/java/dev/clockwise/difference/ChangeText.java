@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Parts of rules and of nodes in words for people. */
-final class Words {
+final class ChangeText {
 
     /** How many nodes are named before the others are counted. */
     private static final int NAMED = 3;
 
-    private Words() {}
+    private ChangeText() {}
 
     /** By what a rule places keys, the same words for all rules of one kind. */
     static String kind(PlacementRule form) {

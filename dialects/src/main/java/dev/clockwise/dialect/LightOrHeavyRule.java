@@ -15,7 +15,7 @@ import java.util.List;
  * @param light the rule where no active node weighs more than 1
  * @param heavy the rule where one does
  */
-record WeightSwitch(PlacementRule light, PlacementRule heavy) implements PlacementRule {
+record LightOrHeavyRule(PlacementRule light, PlacementRule heavy) implements PlacementRule {
 
     @Override
     public String type() {

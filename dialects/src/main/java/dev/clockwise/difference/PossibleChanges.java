@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * Collects changes of the left side that make a topology; those that make none are left out. Not safe for several
  * threads.
  */
-final class Candidates {
+final class PossibleChanges {
 
     private final List<Change> changes = new ArrayList<>();
 

@@ -13,7 +13,7 @@ import java.util.function.Function;
  * @param words what it is, whatever the topology
  * @param maker makes it
  */
-record TopologyForm(List<String> words, Function<Topology, PlacementRule> maker) implements PlacementRule {
+record PerTopologyRule(List<String> words, Function<Topology, PlacementRule> maker) implements PlacementRule {
 
     @Override
     public String type() {

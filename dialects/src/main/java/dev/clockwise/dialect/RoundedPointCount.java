@@ -8,7 +8,7 @@ import java.util.Locale;
  * Numbers of points by the floating point arithmetic of other systems, step by step. Rounding decides: in single
  * precision 25 equal servers have 156 points each where 160 were meant.
  */
-public enum FloatCount implements PointCount {
+public enum RoundedPointCount implements PointCount {
     /** The node's part of points × nodes by weight, in single precision at every step, in whole labels. */
     SHARE_SINGLE {
         @Override

@@ -4,9 +4,9 @@ import dev.clockwise.Node;
 import dev.clockwise.RefusedNodeException;
 
 /** Weights of systems that know only whole ones. */
-final class WholeWeight {
+final class IntegerWeight {
 
-    private WholeWeight() {}
+    private IntegerWeight() {}
 
     /**
      * The weight of a node.

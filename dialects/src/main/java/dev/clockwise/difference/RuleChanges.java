@@ -12,16 +12,16 @@ import dev.clockwise.placement.WeightCount;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of a part of the rule on the left, each towards what the rule on the right says. Not safe for several
  * threads.
  */
-final class RuleParts {
+final class RuleChanges {
 
     /** The part of a hash's name that tells how it reads bytes. */
     private static final Pattern READING = Pattern.compile("_(unsigned|signed|utf16|code_point_low_bytes)");
@@ -31,16 +31,16 @@ final class RuleParts {
 
     private final Topology left;
     private final Topology right;
-    private final Candidates candidates = new Candidates();
+    private final PossibleChanges candidates = new PossibleChanges();
 
-    private RuleParts(Topology left, Topology right) {
+    private RuleChanges(Topology left, Topology right) {
         this.left = left;
         this.right = right;
     }
 
     /** The changes; none where the two rules are not of one kind. */
     static List<Change> of(Topology left, Topology right) {
-        RuleParts parts = new RuleParts(left, right);
+        RuleChanges parts = new RuleChanges(left, right);
         PlacementRule from = left.rule().form(left);
         PlacementRule to = right.rule().form(right);
         if (from instanceof RingRule a && to instanceof RingRule b) {
@@ -192,7 +192,7 @@ final class RuleParts {
 
     /** Tag, prefix and function of keys. */
     private void keyParts(PositionHash before, PositionHash after, Maker maker) {
-        if (!equal(before.tag(), after.tag())) {
+        if (!Objects.equals(before.tag(), after.tag())) {
             candidates.add(
                     Aspect.TAG,
                     before.tag() == null ? "whole keys" : "the part in " + before.tag(),
@@ -202,15 +202,15 @@ final class RuleParts {
         if (!before.prefix().equals(after.prefix())) {
             candidates.add(
                     Aspect.PREFIX,
-                    Words.orNone(before.prefix()),
-                    Words.orNone(after.prefix()),
+                    ChangeText.orNone(before.prefix()),
+                    ChangeText.orNone(after.prefix()),
                     topology(() -> maker.of(before.withPrefix(after.prefix()))));
         }
         if (before.function() != after.function() || !before.cut().equals(after.cut())) {
             candidates.add(
                     aspect(before, after, Aspect.KEY_HASH),
-                    "keys by " + Words.hash(before),
-                    "keys by " + Words.hash(after),
+                    "keys by " + ChangeText.hash(before),
+                    "keys by " + ChangeText.hash(after),
                     topology(() -> maker.of(PositionHash.of(after.function(), after.cut(), before.space())
                             .withTag(before.tag())
                             .withPrefix(before.prefix())
@@ -228,16 +228,16 @@ final class RuleParts {
         if (other) {
             candidates.add(
                     aspect(before, after, Aspect.POINT_HASH),
-                    "points by " + Words.hash(before),
-                    "points by " + Words.hash(after),
+                    "points by " + ChangeText.hash(before),
+                    "points by " + ChangeText.hash(after),
                     topology(() -> hashed(from, to)));
         }
         PositionHash keysAfter = to.keyHash();
         if (other && (keys.function() != keysAfter.function() || !keys.cut().equals(keysAfter.cut()))) {
             candidates.add(
                     aspect(before, after, Aspect.HASH),
-                    Words.hash(before) + keys(before, keys),
-                    Words.hash(after) + keys(after, keysAfter),
+                    ChangeText.hash(before) + keys(before, keys),
+                    ChangeText.hash(after) + keys(after, keysAfter),
                     topology(() -> hashed(from, to)
                             .withSpace(keysAfter.space())
                             .withKeyHash(keysAfter.withTag(keys.tag()).withPrefix(keys.prefix()).withSigned(keys.isSigned()))));
@@ -254,7 +254,7 @@ final class RuleParts {
     private static String keys(PositionHash points, PositionHash keys) {
         return points.function() == keys.function() && points.cut().equals(keys.cut())
                 ? ""
-                : ", keys by " + Words.hash(keys) + ",";
+                : ", keys by " + ChangeText.hash(keys) + ",";
     }
 
     /**
@@ -275,8 +275,8 @@ final class RuleParts {
             if (a.order() != b.order()) {
                 candidates.add(
                         Aspect.ORDER,
-                        Words.of(a.order()),
-                        Words.of(b.order()),
+                        ChangeText.of(a.order()),
+                        ChangeText.of(b.order()),
                         topology(() -> new TableRule(from.keyHash(), new ListFill(b.order(), a.repeats()))));
             }
             if (a.repeats() != b.repeats()) {
@@ -317,18 +317,14 @@ final class RuleParts {
         if (!before.isEmpty() || !after.isEmpty()) {
             candidates.add(
                     Aspect.OPTION,
-                    Words.orNone(String.join(", ", before)),
-                    Words.orNone(String.join(", ", after)),
+                    ChangeText.orNone(String.join(", ", before)),
+                    ChangeText.orNone(String.join(", ", after)),
                     topology(() -> to));
         }
     }
 
     private Supplier<Topology> topology(Supplier<PlacementRule> rule) {
         return () -> Topology.of(rule.get(), left.nodes());
-    }
-
-    private static boolean equal(@Nullable Object a, @Nullable Object b) {
-        return a == null ? b == null : a.equals(b);
     }
 
     /** In what two variants of one hash differ; {@code otherwise} for unrelated hashes. */

@@ -1,6 +1,5 @@
 package dev.clockwise.difference;
 
-import dev.clockwise.Method;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
@@ -12,7 +11,7 @@ import java.util.Optional;
  * Tells by how much two topologies differ: exactly where they share the space, else by keys. Not safe for several
  * threads.
  */
-final class Judge {
+final class Comparison {
 
     /**
      * What differs.
@@ -37,7 +36,7 @@ final class Judge {
     private final List<byte[]> keys;
     private final IdentityHashMap<Topology, Placement> kept = new IdentityHashMap<>();
 
-    Judge(List<byte[]> keys) {
+    Comparison(List<byte[]> keys) {
         this.keys = keys;
     }
 
@@ -63,7 +62,7 @@ final class Judge {
     private Rest compare(Placement left, Placement right) {
         if (Difference.isExact(left, right)) {
             Difference difference = Difference.between(left, right);
-            return new Rest(difference.share(), difference.method() == Method.EXACT);
+            return new Rest(difference.share(), true);
         }
         KeyDifference difference = new KeyDifference(left, right::owner);
         keys.forEach(key -> difference.add(key, 0, key.length));
