@@ -102,7 +102,7 @@ record KeyReport(
     }
 
     /** Whether the keys of the heaviest part alone are all that their node should take, or more. */
-    boolean isNodeFilled() {
+    private boolean isNodeFilled() {
         return heaviestPart != null
                 && !heaviestPart.node().isNone()
                 && ofItsNode(heaviestPart).compareTo(Share.of(1, 1)) >= 0;
@@ -137,7 +137,7 @@ record KeyReport(
     }
 
     /** That a key or tag fills its node alone, with its figure; empty where none does. */
-    String filled() {
+    private String filled() {
         return heaviestPart == null || !isNodeFilled()
                 ? ""
                 : (isOneKey() ? "one key alone takes " : "one hash tag alone takes ")

@@ -5,9 +5,9 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,10 +22,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param choice the placement
  * @param reason why, with the figures that decided
- * @param price the share of keys that changing to it moves; null where it is the topology's own, or the share is not to
- *     be had
+ * @param price the share of keys that changing to it moves; null if nothing changes, or if that is not known
  */
-public record Advice(Row choice, String reason, @Nullable Share price) {
+record Advice(Row choice, String reason, @Nullable Share price) {
+
+    /**
+     * What advice goes by.
+     *
+     * @param within the greatest max/mean that will do
+     * @param afterLoss how much greater it may be after the loss of a node
+     * @param fewNodes up to so many nodes, rendezvous is fast enough
+     * @param needless the greatest needless movement, as a part of the ideal movement
+     */
+    record Thresholds(double within, double afterLoss, int fewNodes, double needless) {
+
+        /** A tenth above the mean, a tenth more after a loss, 16 nodes, and a tenth of the ideal. */
+        static final Thresholds DEFAULT = new Thresholds(1.1, 0.1, 16, 0.1);
+
+        /** These, but for the greatest max/mean. */
+        Thresholds withWithin(double within) {
+            return new Thresholds(within, afterLoss, fewNodes, needless);
+        }
+    }
 
     private static final String RENDEZVOUS = "rendezvous";
 
@@ -34,55 +52,49 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
 
     /** The first step that some row satisfies decides; of several rows, the first candidate. */
     private static final List<Step> STEPS = List.of(
-            new Step((facts, row) -> facts.nodes() < 2 && row.own(), (facts, row) -> "one node owns every key"),
-            new Step((facts, row) -> row.own() && facts.isCalm(row), Facts::keeping),
+            new Step((judge, row) -> judge.nodes() < 2 && row.own(), (judge, row) -> "one node owns every key"),
+            new Step((judge, row) -> row.own() && judge.isGood(row), Judge::whyKeep),
             new Step(
-                    (facts, row) -> row.candidate().isPlanned() && facts.isOwnKind(row) && facts.isFit(row),
-                    Facts::again),
-            new Step((facts, row) -> facts.isNumbered() && isA(row, "jump"), Facts::numbered),
-            new Step((facts, row) -> facts.isFew() && isA(row, RENDEZVOUS) && facts.isFit(row), Facts::drawing),
-            new Step((facts, row) -> !row.candidate().isPlanned() && facts.isFit(row), Facts::fitting),
-            new Step((facts, row) -> !row.candidate().isPlanned() && facts.isCalm(row), Facts::slightlyNeedless),
-            new Step((facts, row) -> row.candidate().isPlanned() && facts.isCalm(row), Facts::planned),
-            new Step((facts, row) -> row.equals(facts.evenest()), Facts::leastBad));
+                    (judge, row) -> row.candidate().isPlanned() && judge.isOwnKind(row) && judge.isIdeal(row),
+                    Judge::whyReplan),
+            new Step((judge, row) -> judge.isNumbered() && isA(row, "jump"), Judge::whyJump),
+            new Step((judge, row) -> judge.isFew() && isA(row, RENDEZVOUS) && judge.isIdeal(row), Judge::whyRendezvous),
+            new Step((judge, row) -> !row.candidate().isPlanned() && judge.isIdeal(row), Judge::whyIdeal),
+            new Step((judge, row) -> !row.candidate().isPlanned() && judge.isGood(row), Judge::whyGood),
+            new Step((judge, row) -> row.candidate().isPlanned() && judge.isGood(row), Judge::whyPlanned),
+            new Step((judge, row) -> row.equals(judge.evenest()), Judge::whyEvenest));
 
-    private record Step(BiPredicate<Facts, Row> suits, BiFunction<Facts, Row, String> because) {}
+    private record Step(BiPredicate<Judge, Row> suits, BiFunction<Judge, Row, String> because) {}
 
     /** Whether the topology's own placement is advised. */
-    public boolean isKept() {
+    boolean isKept() {
         return choice.own();
     }
 
     /** The advice that a comparison of at least one row gives. */
-    public static Advice of(Comparison comparison, List<Candidate> preference, Thresholds limits) {
-        Facts facts = new Facts(comparison, limits);
-        List<Row> rows = comparison.rows().stream()
-                .sorted(Comparator.comparingInt(row -> preference.indexOf(row.candidate())))
-                .toList();
+    static Advice of(Comparison comparison, Thresholds limits) {
+        Judge judge = new Judge(comparison, limits);
+        List<Row> rows = comparison.byPreference();
         for (Step step : STEPS) {
             Optional<Row> row =
-                    rows.stream().filter(each -> step.suits.test(facts, each)).findFirst();
+                    rows.stream().filter(each -> step.suits.test(judge, each)).findFirst();
             if (row.isPresent()) {
                 Row choice = row.get();
-                return new Advice(choice, step.because.apply(facts, choice) + facts.copies(), facts.price(choice));
+                return new Advice(choice, step.because.apply(judge, choice) + judge.copies(), judge.price(choice));
             }
         }
         throw new IllegalStateException("the last step suits the most even row");
     }
 
     /** The advice as a sentence. */
-    public String sentence() {
+    String sentence() {
         String verb = isKept() ? "keep " : "change to ";
-        String cost = price == null ? "" : "; the change itself moves " + price.toPercent(1) + " of keys, once";
+        String cost = price == null ? "" : "; the change itself moves " + Wording.percent(price) + " of keys, once";
         return verb + choice.candidate().name() + ": " + reason + cost;
     }
 
     private static boolean isA(Row row, String type) {
         return row.type().equals(type);
-    }
-
-    private static String ratio(double value) {
-        return String.format(Locale.ROOT, "%.3f", value);
     }
 
     private static String percent(double part) {
@@ -91,15 +103,15 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
 
     private static String shown(Row row) {
         String expected = row.balance().method() == Method.EXPECTED ? " (expected)" : "";
-        return "max/mean is " + ratio(row.maxOverMean()) + expected;
+        return "max/mean is " + Wording.ratio(row.maxOverMean()) + expected;
     }
 
-    /** The comparison as the steps see it. */
-    private static final class Facts {
+    /** Tests rows against the thresholds, and words the reasons. */
+    private static final class Judge {
         private final Comparison comparison;
         private final Thresholds limits;
 
-        Facts(Comparison comparison, Thresholds limits) {
+        Judge(Comparison comparison, Thresholds limits) {
             this.comparison = comparison;
             this.limits = limits;
         }
@@ -123,19 +135,19 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
                     : row.losses().leastEven().maxOverMean().toDouble();
         }
 
-        /** Whether a lookup does not draw for each of many nodes. */
+        /** Rendezvous is slow with many nodes. All others are quick. */
         boolean isQuick(Row row) {
             return isFew() || !isA(row, RENDEZVOUS);
         }
 
         /** Quick and even enough, takes a joiner, and little moves needlessly. */
-        boolean isCalm(Row row) {
-            return isQuick(row) && isEven(row) && row.afterJoin() != null && row.needless() <= limits.needless();
+        boolean isGood(Row row) {
+            return isQuick(row) && isEven(row) && row.takesJoiner() && row.needless() <= limits.needless();
         }
 
         /** Quick and even enough, and nothing moves needlessly. */
-        boolean isFit(Row row) {
-            return isCalm(row) && row.needless() == 0;
+        boolean isIdeal(Row row) {
+            return isGood(row) && row.needless() == 0;
         }
 
         Row evenest() {
@@ -151,7 +163,7 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
             return comparison.rows().stream().filter(Row::own).findFirst().orElse(null);
         }
 
-        String keeping(Row row) {
+        String whyKeep(Row row) {
             String needless = row.needless() == 0
                     ? "a change moves nothing needlessly"
                     : "a change moves " + percent(row.needless()) + " of the ideal needlessly";
@@ -159,16 +171,16 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
         }
 
         private static String afterLoss(Row row) {
-            return loss(row) == 0 ? "and " : "and " + ratio(loss(row)) + " after the worst loss of a node; ";
+            return loss(row) == 0 ? "and " : "and " + Wording.ratio(loss(row)) + " after the worst loss of a node; ";
         }
 
-        /** Whether a row is of the kind of the topology's own, which what reads the document knows. */
+        /** Whether a row has the type that the topology has now. */
         boolean isOwnKind(Row row) {
             return row.type().equals(comparison.scenario().topology().rule().type());
         }
 
-        String again(Row row) {
-            return beside(row) + "; readers of the document know the kind already";
+        String whyReplan(Row row) {
+            return againstOwn(row) + "; the type stays the same";
         }
 
         /** Whether the ids are of shards, or the like, in unbroken order from 0 or 1, with one weight. */
@@ -188,21 +200,21 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
                     && comparison.scenario().joiner().scaledWeight() == comparison.scenario().topology().nodes().get(0).scaledWeight();
         }
 
-        String numbered(Row row) {
-            return "the nodes are numbered shards of one weight, of which only the last may leave; " + beside(row);
+        String whyJump(Row row) {
+            return "the nodes are numbered shards of one weight, of which only the last may leave; " + againstOwn(row);
         }
 
-        String drawing(Row row) {
-            return nodes() + " nodes are few (up to " + limits.fewNodes() + "), so a draw for each costs little; "
-                    + beside(row);
+        String whyRendezvous(Row row) {
+            return nodes() + " nodes are few (up to " + limits.fewNodes() + "), so lookups are fast enough; "
+                    + againstOwn(row);
         }
 
-        String fitting(Row row) {
-            return beside(row) + "; it needs no history, and a change moves nothing needlessly";
+        String whyIdeal(Row row) {
+            return againstOwn(row) + "; it needs no history, and a change moves nothing needlessly";
         }
 
-        /** How even a row is, and what of the topology's own will not do. */
-        private String beside(Row row) {
+        /** How even a row is, and what is wrong with the present placement. */
+        private String againstOwn(Row row) {
             Row own = own();
             return own == null
                     ? shown(row)
@@ -211,12 +223,12 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
 
         private String fault(Row own) {
             if (own.maxOverMean() > limits.within()) {
-                return "has " + ratio(own.maxOverMean());
+                return "has " + Wording.ratio(own.maxOverMean());
             }
             if (!isEven(own)) {
-                return "has " + ratio(loss(own)) + " after the loss of a node";
+                return "has " + Wording.ratio(loss(own)) + " after the loss of a node";
             }
-            if (own.afterJoin() == null) {
+            if (!own.takesJoiner()) {
                 return "takes no joiner as it is";
             }
             if (Double.isInfinite(own.needless())) {
@@ -227,27 +239,27 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
                     : "draws for each of " + nodes() + " nodes at every lookup";
         }
 
-        String planned(Row row) {
-            return shown(row) + ", and " + noneFree()
+        String whyPlanned(Row row) {
+            return shown(row) + ", and " + noneIdeal()
                     + "; its map is kept in the document, and a planner moves the minimum";
         }
 
-        String slightlyNeedless(Row row) {
-            return shown(row) + ", and " + noneFree() + "; this one needs none, and moves " + percent(row.needless())
+        String whyGood(Row row) {
+            return shown(row) + ", and " + noneIdeal() + "; this one needs none, and moves " + percent(row.needless())
                     + " of the ideal needlessly";
         }
 
         /** That no placement without history does, and how near the best comes. */
-        private String noneFree() {
+        private String noneIdeal() {
             String none = "none that needs no history and moves nothing needlessly is within " + limits.within();
             return comparison.rows().stream()
                     .filter(each -> !each.candidate().isPlanned() && isQuick(each) && each.needless() == 0)
                     .findFirst()
-                    .map(each -> none + " (" + each.candidate().name() + " has " + ratio(each.maxOverMean()) + ")")
+                    .map(each -> none + " (" + each.candidate().name() + " has " + Wording.ratio(each.maxOverMean()) + ")")
                     .orElse(none);
         }
 
-        String leastBad(Row row) {
+        String whyEvenest(Row row) {
             return shown(row) + ", the least of those that move nothing needlessly; none here is within "
                     + limits.within();
         }
@@ -260,7 +272,7 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
             }
             return zones >= copies
                     ? "; the " + copies + " copies of a key lie in different zones"
-                    : "; " + copies + " copies of a key share " + zones + (zones == 1 ? " zone" : " zones");
+                    : "; " + copies + " copies of a key share " + Wording.plural(zones, "zone");
         }
 
         @Nullable
@@ -269,8 +281,8 @@ public record Advice(Row choice, String reason, @Nullable Share price) {
             if (own == null || choice.own()) {
                 return null;
             }
-            Placement before = own.placement();
-            Placement after = choice.placement();
+            Placement before = comparison.placement(own);
+            Placement after = comparison.placement(choice);
             try {
                 return Movement.of(before, after).moved();
             } catch (IllegalArgumentException e) {

@@ -2,6 +2,7 @@ package dev.clockwise.cli.compare;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.compare.Advice.Thresholds;
 import dev.clockwise.cli.keys.Arguments;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.options.NamedTopology;
@@ -13,8 +14,6 @@ import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -75,22 +74,14 @@ public final class CompareCommand implements Callable<Integer> {
         NamedTopology named = topology.read(terminal);
         Thresholds limits = within == null ? Thresholds.DEFAULT : Thresholds.DEFAULT.withWithin(ratio(within));
         Scenario scenario = scenario(named.topology());
-        TopologyOptions.place(terminal, named.topology()); // a rule of one's own that cannot place is a fault
-        List<Candidate> candidates = Candidates.of(named.topology());
-        Comparison comparison =
-                Comparison.of(scenario, candidates, (what, work) -> Phase.of(terminal, "comparing " + what, work));
-        Sample sample = new Sample(comparison);
+        TopologyOptions.place(terminal, named.topology()); // fails if the topology itself cannot be placed
+        Comparison comparison = Phase.of(terminal, "building placements", () -> new Comparison(scenario));
         if (keys != null) {
-            KeyLines.ofFile(keys, terminal, sample);
+            KeyLines.ofFile(keys, terminal, comparison::count);
         }
-        CompareReport report = new CompareReport(
-                named.name(),
-                named.topology().epoch(),
-                comparison,
-                lines(comparison, sample),
-                keys == null ? null : sample.count,
-                limits.within(),
-                Phase.of(terminal, "weighing", () -> Advice.of(comparison, candidates, limits)));
+        long epoch = named.topology().epoch();
+        CompareReport report = Phase.of(
+                terminal, "comparing", () -> comparison.measure(keys != null).report(named.name(), epoch, limits));
         if (json) {
             CompareJson.print(report, terminal);
         } else {
@@ -132,31 +123,5 @@ public final class CompareCommand implements Callable<Integer> {
                     + "\", the only one of positive weight, without which no placement owns a key: add another first");
         }
         return id;
-    }
-
-    private List<Line> lines(Comparison comparison, Sample sample) {
-        List<Line> lines = new ArrayList<>();
-        for (int i = 0; i < comparison.rows().size(); i++) {
-            Row row = comparison.rows().get(i);
-            Counted counted = keys == null ? null : sample.counters.get(i).counted();
-            lines.add(new Line(row, counted));
-        }
-        return lines;
-    }
-
-    /** Counts the user's keys in every placement. */
-    private static final class Sample implements KeyLines.Sink {
-        private final List<Counted.Counter> counters;
-        private long count;
-
-        Sample(Comparison comparison) {
-            counters = comparison.rows().stream().map(Counted.Counter::new).toList();
-        }
-
-        @Override
-        public void key(byte[] bytes, int offset, int length) {
-            count++;
-            counters.forEach(counter -> counter.add(bytes, offset, length));
-        }
     }
 }

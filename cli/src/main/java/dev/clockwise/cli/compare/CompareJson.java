@@ -3,6 +3,8 @@ package dev.clockwise.cli.compare;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
+import dev.clockwise.cli.compare.Leaves.Leave;
+import dev.clockwise.cli.compare.Row.Counted;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ final class CompareJson {
     }
 
     private void body() {
-        Scenario scenario = report.comparison().scenario();
+        Scenario scenario = report.scenario();
         json.object(
                 "topology",
                 () -> json.text("name", report.name())
@@ -41,10 +43,10 @@ final class CompareJson {
                         .weight("weight", joiner.weight())
                         .text("zone", joiner.zone()));
         json.text("leaver", scenario.leaver().orElse(null)).count("keys", report.keys());
-        json.array("placements", report.lines(), line -> json.object(() -> line(line)));
+        json.array("placements", report.rows(), row -> json.object(() -> row(row)));
         json.array(
                 "unserved",
-                report.comparison().unserved(),
+                report.unserved(),
                 each -> json.object(
                         () -> json.text("placement", each.candidate().name())
                                 .text("type", each.candidate().rule().type())
@@ -52,18 +54,18 @@ final class CompareJson {
         advice(report.advice());
     }
 
-    private void line(Line line) {
-        Row row = line.row();
+    private void row(Row row) {
         json.text("placement", row.candidate().name())
                 .text("type", row.type())
                 .flag("own", row.own())
                 .flag("planned", row.candidate().isPlanned());
         json.object("balance", () -> balance(row.balance()));
-        counted(line.counted());
+        counted(row.counted());
         join(row.join());
         leaves("leave", row.leaves(), true);
         leaves("loss", row.losses(), false);
-        json.number("bytes", row.placement().footprint().bytes());
+        json.number("bytes", row.bytes());
+        // Nothing is timed. The two fields stay for scripts that read them.
         json.nothing("buildNanoseconds");
         json.nothing("lookupNanoseconds");
         json.text("limit", row.candidate().limit());

@@ -4,22 +4,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A comparison with all that is told of it: what text and JSON show.
+ * The result of {@code compare}. Text and JSON only print it.
  *
- * @param name what people know the topology by
+ * @param name the name of the topology
  * @param epoch its epoch
- * @param comparison the placements
- * @param lines their figures, in the same order
- * @param keys how many keys the user gave; null where none
- * @param within the max/mean that advice keeps to
- * @param advice which to take
+ * @param scenario the nodes, the joiner and the leaver
+ * @param rows the placements that can serve the topology
+ * @param unserved those that cannot
+ * @param keys how many keys were counted; null without {@code --keys}
+ * @param within the greatest max/mean that the advice accepts
+ * @param advice which placement to take
  */
 record CompareReport(
         String name,
         long epoch,
-        Comparison comparison,
-        List<Line> lines,
+        Scenario scenario,
+        List<Row> rows,
+        List<Unserved> unserved,
         @Nullable Long keys,
         double within,
         Advice advice) {
+
+    /** A placement that cannot serve the topology, and why. */
+    record Unserved(Candidate candidate, String reason) {}
 }

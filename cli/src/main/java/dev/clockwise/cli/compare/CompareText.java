@@ -3,6 +3,8 @@ package dev.clockwise.cli.compare;
 import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
+import dev.clockwise.cli.compare.CompareReport.Unserved;
+import dev.clockwise.cli.compare.Row.Counted;
 import dev.clockwise.cli.terminal.Panels;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Text;
@@ -31,7 +33,7 @@ final class CompareText {
     void print() {
         heading();
         line("");
-        panels().print(report.lines(), terminal);
+        panels().print(report.rows(), terminal);
         line("");
         legend();
         limits();
@@ -44,11 +46,11 @@ final class CompareText {
     }
 
     private void heading() {
-        Scenario scenario = report.comparison().scenario();
+        Scenario scenario = report.scenario();
         int nodes = scenario.topology().nodes().size();
         line(terminal.bold(Wording.plain(report.name())) + " (epoch " + report.epoch() + ", "
                 + Wording.plural(nodes, "node") + "): "
-                + Wording.plural(report.lines().size(), "placement") + " side by side");
+                + Wording.plural(report.rows().size(), "placement") + " side by side");
         Node joiner = scenario.joiner();
         String zone = joiner.zone();
         line("join   of " + Wording.id(joiner) + ", weight "
@@ -61,16 +63,16 @@ final class CompareText {
 
     /** Whether there is a node that can leave others behind. */
     private boolean hasLeaves() {
-        return report.comparison().scenario().activeNodes() > 1;
+        return report.scenario().activeNodes() > 1;
     }
 
     private String eachNode() {
-        boolean part = report.comparison().rows().stream().anyMatch(row -> isPart(row.leaves()));
+        boolean part = report.rows().stream().anyMatch(row -> isPart(row.leaves()));
         return "each node in turn" + (part ? ", of some where marked °" : "") + ": the mean, and the largest";
     }
 
-    private Panels<Line> panels() {
-        Panels<Line> panels = new Panels<>("PLACEMENT", this::name);
+    private Panels<Row> panels() {
+        Panels<Row> panels = new Panels<>("PLACEMENT", this::name);
         evenness(panels);
         join(panels);
         if (hasLeaves()) {
@@ -80,16 +82,16 @@ final class CompareText {
         return panels;
     }
 
-    private String name(Line line) {
-        return (line.row().own() ? "* " : "  ") + line.row().candidate().name();
+    private String name(Row row) {
+        return (row.own() ? "* " : "  ") + row.candidate().name();
     }
 
-    private void evenness(Panels<Line> panels) {
+    private void evenness(Panels<Row> panels) {
         panels.panel()
-                .column(">MAX/MEAN", line -> maxOverMean(line.row()))
+                .column(">MAX/MEAN", row -> maxOverMean(row))
                 .column(
                         ">MIN/MEAN",
-                        line -> Wording.ratio(line.row().balance().minOverMean().toDouble()));
+                        row -> Wording.ratio(row.balance().minOverMean().toDouble()));
         if (report.keys() != null) {
             panels.column(
                             ">KEYS MAX",
@@ -99,7 +101,7 @@ final class CompareText {
                             counted(c -> Wording.ratio(c.balance().minOverMean().toDouble())));
         }
         if (hasLeaves()) {
-            panels.column(">AFTER A LOSS", line -> afterLoss(line.row().losses()));
+            panels.column(">AFTER A LOSS", row -> afterLoss(row.losses()));
         }
     }
 
@@ -108,8 +110,8 @@ final class CompareText {
         return mark + Wording.ratio(row.maxOverMean());
     }
 
-    private static Function<Line, String> counted(Function<Counted, String> figure) {
-        return line -> line.counted() == null ? NONE : figure.apply(line.counted());
+    private static Function<Row, String> counted(Function<Counted, String> figure) {
+        return row -> row.counted() == null ? NONE : figure.apply(row.counted());
     }
 
     private static String afterLoss(@Nullable Leaves losses) {
@@ -129,14 +131,14 @@ final class CompareText {
         return leaves != null && leaves.each().size() < leaves.nodes();
     }
 
-    private void cost(Panels<Line> panels) {
+    private void cost(Panels<Row> panels) {
         panels.panel()
                 .column(
                         ">MEMORY",
-                        line -> Units.bytes(line.row().placement().footprint().bytes()));
+                        row -> Units.bytes(row.bytes()));
     }
 
-    private void join(Panels<Line> panels) {
+    private void join(Panels<Row> panels) {
         panels.panel()
                 .column(">JOIN", join(moves -> percent(moves.moved(), moves.method())))
                 .column(">×IDEAL", join(moves -> ratio(moves.overIdeal())))
@@ -148,9 +150,9 @@ final class CompareText {
         }
     }
 
-    private static Function<Line, String> join(Function<NodeMovement, String> figure) {
-        return line ->
-                line.row().join() == null ? NONE : figure.apply(line.row().join());
+    private static Function<Row, String> join(Function<NodeMovement, String> figure) {
+        return row ->
+                row.join() == null ? NONE : figure.apply(row.join());
     }
 
     private static String percent(Share share, Method method) {
@@ -165,9 +167,9 @@ final class CompareText {
         return moves.arcs() == null ? NONE : Wording.count(moves.arcs());
     }
 
-    private void leave(Panels<Line> panels) {
+    private void leave(Panels<Row> panels) {
         panels.panel().column(">LEAVE", leave(leaves -> percent(leaves.meanMoved(), leaves.method()) + part(leaves)));
-        if (report.comparison().scenario().leaver().isEmpty()) {
+        if (report.scenario().leaver().isEmpty()) {
             panels.column(
                     ">LARGEST",
                     leave(leaves -> Wording.percent(leaves.largest().moves().moved()) + part(leaves)));
@@ -182,9 +184,9 @@ final class CompareText {
                         leave(leaves -> Wording.count(leaves.largest().moves().partners())));
     }
 
-    private static Function<Line, String> leave(Function<Leaves, String> figure) {
-        return line ->
-                line.row().leaves() == null ? NONE : figure.apply(line.row().leaves());
+    private static Function<Row, String> leave(Function<Leaves, String> figure) {
+        return row ->
+                row.leaves() == null ? NONE : figure.apply(row.leaves());
     }
 
     /** What the marks mean, of those that are there. */
@@ -195,7 +197,7 @@ final class CompareText {
     }
 
     private void mark(String mark, String meaning, Predicate<Row> has) {
-        if (report.comparison().rows().stream().anyMatch(has)) {
+        if (report.rows().stream().anyMatch(has)) {
             line(mark + " " + meaning);
         }
     }
@@ -204,12 +206,11 @@ final class CompareText {
         line("");
         line(terminal.dim("LIMITS"));
         int width = widest();
-        for (Line each : report.lines()) {
-            Row row = each.row();
+        for (Row row : report.rows()) {
             limit(width, row.candidate().name(), row.candidate().limit());
             row.missing().forEach(why -> limit(width, "", why));
         }
-        List<Comparison.Unserved> unserved = report.comparison().unserved();
+        List<Unserved> unserved = report.unserved();
         if (!unserved.isEmpty()) {
             line("");
             line(terminal.dim("CANNOT SERVE THIS TOPOLOGY"));
@@ -219,8 +220,8 @@ final class CompareText {
 
     private int widest() {
         return Stream.concat(
-                        report.comparison().rows().stream().map(Row::candidate),
-                        report.comparison().unserved().stream().map(Comparison.Unserved::candidate))
+                        report.rows().stream().map(Row::candidate),
+                        report.unserved().stream().map(Unserved::candidate))
                 .mapToInt(candidate -> candidate.name().length())
                 .max()
                 .orElse(0);

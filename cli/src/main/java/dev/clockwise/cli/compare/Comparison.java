@@ -1,78 +1,83 @@
 package dev.clockwise.cli.compare;
 
+import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.compare.Advice.Thresholds;
+import dev.clockwise.cli.compare.CompareReport.Unserved;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Map;
+import java.util.Objects;
 
-/**
- * Placements side by side on one topology.
- *
- * @param scenario the topology and its changes
- * @param rows those that can serve it, the most even first and modulo, the baseline, last
- * @param unserved those that cannot
- */
-public record Comparison(Scenario scenario, List<Row> rows, List<Unserved> unserved) {
+/** All candidates on one topology. Count the keys first, then {@link #measure}. Not safe for several threads. */
+final class Comparison {
 
-    /** Does the work on one placement, and may tell of it. */
-    @FunctionalInterface
-    public interface Watch {
-        /** Calls {@code work} once and gives what it gave. */
-        Result during(String what, Supplier<Result> work);
-    }
+    private final Scenario scenario;
+    private final Map<Candidate, Measurement> served = new LinkedHashMap<>();
+    private final List<Unserved> unserved = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
+    private long keys;
+    private boolean withKeys;
 
-    /** A row, or why there is none. */
-    public sealed interface Result permits Served, Unserved {}
-
-    /** A placement that serves the topology. */
-    public record Served(Row row) implements Result {}
-
-    /**
-     * A placement that cannot serve the topology.
-     *
-     * @param candidate the placement
-     * @param reason why, in one line
-     */
-    public record Unserved(Candidate candidate, String reason) implements Result {}
-
-    private static final Comparator<Row> ORDER = Comparator.comparing(
-                    (Row row) -> row.type().equals("modulo"))
-            .thenComparing(row -> row.balance().maxOverMean());
-
-    /** Works out every candidate's figures. */
-    public static Comparison of(Scenario scenario, List<Candidate> candidates, Watch watch) {
-        List<Row> rows = new ArrayList<>();
-        List<Unserved> unserved = new ArrayList<>();
-        for (Candidate candidate : candidates) {
-            Result result = watch.during(candidate.name(), () -> survey(candidate, scenario));
-            if (result instanceof Served served) {
-                addUnlessTwice(rows, served.row());
-            } else if (result instanceof Unserved none) {
-                unserved.add(none);
+    /** Builds the placement of each candidate. */
+    Comparison(Scenario scenario) {
+        this.scenario = scenario;
+        for (Candidate candidate : Candidates.of(scenario.topology())) {
+            try {
+                Measurement measurement = new Measurement(candidate, scenario);
+                if (candidate.own() || !isUnchanged(measurement.placement().topology())) {
+                    served.put(candidate, measurement);
+                }
+            } catch (IllegalArgumentException e) {
+                unserved.add(new Unserved(candidate, String.valueOf(e.getMessage())));
             }
         }
-        rows.sort(ORDER);
-        return new Comparison(scenario, List.copyOf(rows), List.copyOf(unserved));
     }
 
-    /** A plan that comes to what is there is no other placement. */
-    private static void addUnlessTwice(List<Row> rows, Row row) {
-        Topology topology = row.placement().topology();
-        boolean there = rows.stream()
-                .map(each -> each.placement().topology())
-                .anyMatch(each ->
-                        each.rule().equals(topology.rule()) && each.nodes().equals(topology.nodes()));
-        if (!there) {
-            rows.add(row);
-        }
+    /** A new plan that changes nothing gets no row. */
+    private boolean isUnchanged(Topology planned) {
+        Topology own = scenario.topology();
+        return planned.rule().equals(own.rule()) && planned.nodes().equals(own.nodes());
     }
 
-    private static Result survey(Candidate candidate, Scenario scenario) {
-        try {
-            return new Served(Survey.of(candidate, scenario));
-        } catch (IllegalArgumentException e) {
-            return new Unserved(candidate, String.valueOf(e.getMessage()));
-        }
+    /** Counts a key in every placement. */
+    void count(byte[] key, int offset, int length) {
+        keys++;
+        served.values().forEach(each -> each.count(key, offset, length));
+    }
+
+    /** Works out the rows. Call this once. */
+    Comparison measure(boolean withKeys) {
+        this.withKeys = withKeys;
+        served.values().forEach(each -> rows.add(each.row(withKeys)));
+        return this;
+    }
+
+    Scenario scenario() {
+        return scenario;
+    }
+
+    /** The rows in the order of {@link Candidates}. */
+    List<Row> byPreference() {
+        return List.copyOf(rows);
+    }
+
+    /** The rows, the most even first. Modulo is the baseline and comes last. */
+    List<Row> rows() {
+        Comparator<Row> moduloLast = Comparator.comparing(row -> row.type().equals("modulo"));
+        return rows.stream()
+                .sorted(moduloLast.thenComparing(row -> row.balance().maxOverMean()))
+                .toList();
+    }
+
+    Placement placement(Row row) {
+        return Objects.requireNonNull(served.get(row.candidate())).placement();
+    }
+
+    CompareReport report(String name, long epoch, Thresholds limits) {
+        Advice advice = Advice.of(this, limits);
+        return new CompareReport(name, epoch, scenario, rows(), unserved, withKeys ? keys : null, limits.within(), advice);
     }
 }

@@ -6,6 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.compare.Leaves.Leave;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Slots;
 import dev.clockwise.placement.Spans;

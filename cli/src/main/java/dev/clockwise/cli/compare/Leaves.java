@@ -1,7 +1,9 @@
 package dev.clockwise.cli.compare;
 
 import dev.clockwise.Method;
+import dev.clockwise.Node;
 import dev.clockwise.Share;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -12,20 +14,29 @@ import java.util.function.Function;
  * @param each the leaves worked out, at least one
  * @param nodes how many nodes could leave
  */
-public record Leaves(List<Leave> each, int nodes) {
+record Leaves(List<Leave> each, int nodes) {
+
+    /**
+     * A node that leaves, alone.
+     *
+     * @param node the node
+     * @param moves what its leaving moves
+     * @param maxOverMean how even the others are then
+     */
+    record Leave(Node node, NodeMovement moves, Share maxOverMean) {}
 
     /** The mean share of keys that a leave moves. */
-    public Share meanMoved() {
+    Share meanMoved() {
         return mean(NodeMovement::moved);
     }
 
     /** The mean of the least that a leave must move. */
-    public Share meanIdeal() {
+    Share meanIdeal() {
         return mean(NodeMovement::ideal);
     }
 
     /** The mean of what a leave moves between nodes that stay as they are. */
-    public Share meanNeedless() {
+    Share meanNeedless() {
         return mean(NodeMovement::needless);
     }
 
@@ -38,27 +49,17 @@ public record Leaves(List<Leave> each, int nodes) {
     }
 
     /** The leave that moves the most. */
-    public Leave largest() {
-        return worst(leave -> leave.moves().moved());
+    Leave largest() {
+        return Collections.max(each, Comparator.comparing(leave -> leave.moves().moved()));
     }
 
     /** The leave after which the others are the least even. */
-    public Leave leastEven() {
-        return worst(Leave::maxOverMean);
-    }
-
-    /** The first of the worst, in the order of ids. */
-    private Leave worst(Function<Leave, Share> figure) {
-        Comparator<Leave> order = Comparator.comparing(figure);
-        Leave worst = each.get(0);
-        for (Leave leave : each) {
-            worst = order.compare(leave, worst) > 0 ? leave : worst;
-        }
-        return worst;
+    Leave leastEven() {
+        return Collections.max(each, Comparator.comparing(Leave::maxOverMean));
     }
 
     /** How the shares were obtained. */
-    public Method method() {
+    Method method() {
         return each.get(0).moves().method();
     }
 }

@@ -13,11 +13,11 @@ import java.util.stream.IntStream;
 /**
  * What the loss of one node does to the others. Both {@code compare} and {@code check} use this.
  *
- * @param node the lost node
+ * @param lost the lost node
  * @param fullest the node that is fullest afterwards
  * @param load the new share of that node, divided by its size
  */
-public record Loss(Node node, Node fullest, Share load) {
+public record Loss(Node lost, Node fullest, Share load) {
 
     /**
      * The loss of each active node. If each loss needs a new placement, only a sample of many nodes is tried.

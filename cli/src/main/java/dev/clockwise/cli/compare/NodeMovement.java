@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param partners how many nodes give keys to the joiner, or take them from the leaver
  * @param method how the shares were obtained
  */
-public record NodeMovement(
+record NodeMovement(
         Share moved, Share ideal, Share needless, @Nullable Long arcs, int partners, Method method) {
 
     static NodeMovement ofJoin(Movement movement, String id) {
@@ -38,7 +38,7 @@ public record NodeMovement(
     }
 
     /** What is moved over what must be; 1 where nothing must. */
-    public double overIdeal() {
+    double overIdeal() {
         return ideal.isZero() ? 1 : moved.over(ideal).toDouble();
     }
 }

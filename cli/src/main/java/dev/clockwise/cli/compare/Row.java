@@ -1,53 +1,54 @@
 package dev.clockwise.cli.compare;
 
 import dev.clockwise.Balance;
-import dev.clockwise.Placement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One placement with its figures.
+ * The figures of one placement. A figure is null if it cannot be worked out.
  *
  * @param candidate the placement
- * @param placement the placement built
- * @param balance how even it is over all keys
- * @param afterJoin the placement after the join; null where it cannot take the joiner
- * @param join what the join moves; null where that is not to be had
- * @param leaves what leaves move; null where that is not to be had, or there is one node only
- * @param losses what losing a node does before anybody plans; null as for {@code leaves}
+ * @param balance its shares
+ * @param bytes its memory
+ * @param counted the user's keys in it; null without {@code --keys}
+ * @param takesJoiner whether it can place the joiner
+ * @param join what the join moves
+ * @param leaves what planned leaves move
+ * @param losses what failures do, before anybody plans
  * @param missing why figures are missing
  */
-public record Row(
+record Row(
         Candidate candidate,
-        Placement placement,
         Balance balance,
-        @Nullable Placement afterJoin,
+        long bytes,
+        @Nullable Counted counted,
+        boolean takesJoiner,
         @Nullable NodeMovement join,
         @Nullable Leaves leaves,
         @Nullable Leaves losses,
         List<String> missing) {
 
+    /** How the keys are spread, and how many of them the join moves. */
+    record Counted(Balance balance, @Nullable Long joined) {}
+
     /** The greatest share over what weights ask for. */
-    public double maxOverMean() {
+    double maxOverMean() {
         return balance.maxOverMean().toDouble();
     }
 
     /** Whether it is the topology's own. */
-    public boolean own() {
+    boolean own() {
         return candidate.own();
     }
 
     /** The word that documents use for its rule. */
-    public String type() {
+    String type() {
         return candidate.rule().type();
     }
 
-    /**
-     * The greater of what a join and a leave move between nodes that did not change, over the least that they must
-     * move; infinite where that is neither known nor promised to be nothing.
-     */
-    public double needless() {
-        if (join == null && !candidate.minimal()) {
+    /** Needless over ideal movement, of the join or the leaves, whichever is worse. Infinite if it is not known. */
+    double needless() {
+        if (join == null && !Candidates.isMinimal(candidate.rule())) {
             return Double.POSITIVE_INFINITY;
         }
         double joining =

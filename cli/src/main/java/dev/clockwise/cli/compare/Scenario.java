@@ -6,11 +6,10 @@ import dev.clockwise.placement.Listing;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param joiner the node that joins
  * @param leaver the id of the only node that leaves; empty where each of them does in turn
  */
-public record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
+record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
 
     /** A joiner of the mean weight, and each node in turn that leaves. */
-    public static Scenario of(Topology topology) {
+    static Scenario of(Topology topology) {
         Node joiner = Node.of(freeId(topology)).withWeight(meanWeight(topology));
         return of(topology, joiner, Optional.empty());
     }
@@ -33,7 +32,7 @@ public record Scenario(Topology topology, Node joiner, Optional<String> leaver) 
     /**
      * This joiner, in the zone of the fewest nodes, and this leaver. The epoch is set to 1: a comparison changes none.
      */
-    public static Scenario of(Topology topology, Node joiner, Optional<String> leaver) {
+    static Scenario of(Topology topology, Node joiner, Optional<String> leaver) {
         Node zoned = joiner.withZone(smallestZone(topology));
         return new Scenario(topology.withEpoch(1), Listing.joining(zoned, topology), leaver);
     }
@@ -47,9 +46,8 @@ public record Scenario(Topology topology, Node joiner, Optional<String> leaver) 
     }
 
     /**
-     * The mean weight of the active nodes where the decimals of a weight can hold it exactly, else the weight of a node
-     * that is nearest to it, of two the smaller: a rounded mean would be in no simple proportion to the others, and
-     * modulo would repeat each node very often.
+     * The mean weight of the active nodes. If it needs rounding, the nearest weight of a node is taken. With a rounded
+     * weight, modulo would repeat each node very often.
      */
     static BigDecimal meanWeight(Topology topology) {
         List<BigDecimal> weights = active(topology).map(Node::weight).toList();
@@ -89,24 +87,17 @@ public record Scenario(Topology topology, Node joiner, Optional<String> leaver) 
     }
 
     /** How many nodes have a weight above zero. */
-    public int activeNodes() {
+    int activeNodes() {
         return (int) active(topology).count();
     }
 
     /** How many zones the active nodes name. */
-    public int zones() {
-        Set<String> zones = new HashSet<>();
-        for (Node node : topology.nodes()) {
-            String zone = node.zone();
-            if (node.isActive() && zone != null) {
-                zones.add(zone);
-            }
-        }
-        return zones.size();
+    int zones() {
+        return (int) active(topology).map(Node::zone).filter(Objects::nonNull).distinct().count();
     }
 
     /** Whether all active nodes have one weight. */
-    public boolean hasEqualWeights() {
+    boolean hasEqualWeights() {
         return active(topology).map(Node::weight).distinct().count() <= 1;
     }
 }

@@ -9,6 +9,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.compare.Advice.Thresholds;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -37,7 +38,7 @@ class AdviceTest {
     }
 
     private static Comparison compare(Topology topology) {
-        return Comparison.of(Scenario.of(topology), Candidates.of(topology), (what, work) -> work.get());
+        return new Comparison(Scenario.of(topology)).measure(false);
     }
 
     private static Row row(Comparison comparison, String name) {
@@ -48,7 +49,7 @@ class AdviceTest {
     }
 
     private static Advice advice(Comparison comparison, Thresholds limits) {
-        return Advice.of(comparison, Candidates.of(comparison.scenario().topology()), limits);
+        return Advice.of(comparison, limits);
     }
 
     @Test
@@ -80,8 +81,8 @@ class AdviceTest {
         Comparison comparison = compare(nodes(RingRule.NATIVE, 5));
         Advice slots = advice(comparison, new Thresholds(1.02, 0.1, 0, 0.1));
         Movement change = Movement.between(
-                row(comparison, "ring of 160 points").placement(),
-                slots.choice().placement());
+                comparison.placement(row(comparison, "ring of 160 points")),
+                comparison.placement(slots.choice()));
         assertThat(slots.price()).isEqualTo(change.moved());
         assertThat(slots.sentence())
                 .startsWith("change to slots 2^16: ")
@@ -204,9 +205,9 @@ class AdviceTest {
         Comparison comparison = compare(uneven);
         Advice advice = advice(comparison, Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");
-        assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "readers of the document know the kind already");
+        assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "the type stays the same");
         Topology again = Planner.of(uneven.rule()).orElseThrow().plan(uneven, uneven);
-        assertThat(advice.choice().placement().topology().nodes()).isEqualTo(again.nodes());
+        assertThat(comparison.placement(advice.choice()).topology().nodes()).isEqualTo(again.nodes());
         assertThat(advice.price())
                 .isEqualTo(Movement.between(Placement.of(uneven), Placement.of(again))
                         .moved());

@@ -18,24 +18,24 @@ class RowTest {
 
     private static final Topology TWO = Topology.of(Node.of("a"), Node.of("b"));
 
-    private static Row row(PlacementRule rule, boolean minimal, @Nullable NodeMovement join) {
+    private static Row row(PlacementRule rule, @Nullable NodeMovement join) {
         Placement placement = Placement.of(TWO.withRule(rule));
-        Candidate candidate = Candidate.free("it", rule, minimal, "");
-        return new Row(candidate, placement, Balance.of(placement), placement, join, null, null, List.of());
+        Candidate candidate = new Candidate("it", rule, false, "");
+        return new Row(candidate, Balance.of(placement), 0, null, true, join, null, null, List.of());
     }
 
     @Test
     void needlessMovementIsOverTheIdeal() {
         Placement before = Placement.of(TWO.withRule(ModuloRule.NATIVE));
         Movement join = Movement.between(before, before.plus(Node.of("c")));
-        assertThat(row(ModuloRule.NATIVE, false, NodeMovement.ofJoin(join, "c")).needless())
+        assertThat(row(ModuloRule.NATIVE, NodeMovement.ofJoin(join, "c")).needless())
                 .isEqualTo(join.needless().over(join.ideal()).toDouble())
                 .isPositive();
     }
 
     @Test
     void whatIsNotKnownIsOnlyNothingWhereThatIsPromised() {
-        assertThat(row(ModuloRule.NATIVE, false, null).needless()).isInfinite();
-        assertThat(row(RingRule.NATIVE, true, null).needless()).isZero();
+        assertThat(row(ModuloRule.NATIVE, null).needless()).isInfinite();
+        assertThat(row(RingRule.NATIVE, null).needless()).isZero();
     }
 }

@@ -1,10 +1,13 @@
 package dev.clockwise.cli.compare;
 
 import dev.clockwise.Balance;
+import dev.clockwise.KeyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.compare.Leaves.Leave;
+import dev.clockwise.cli.compare.Row.Counted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -12,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Works out the figures of one placement. Not safe for several threads. */
-final class Survey {
+final class Measurement {
 
     private final Candidate candidate;
     private final Scenario scenario;
@@ -20,34 +23,42 @@ final class Survey {
     private final Placement placement;
     private final Balance balance;
     private final List<String> missing = new ArrayList<>();
+    private final @Nullable Placement joined;
+    private final KeyMovement keys;
 
-    private Survey(Candidate candidate, Scenario scenario) {
+    /** Throws {@link IllegalArgumentException} if the candidate cannot serve the topology. */
+    Measurement(Candidate candidate, Scenario scenario) {
         this.candidate = candidate;
         this.scenario = scenario;
-        this.topology = candidate.first(scenario.topology());
+        this.topology = candidate.applyTo(scenario.topology());
         this.placement = Placement.of(topology);
         this.balance = Balance.of(placement);
+        this.joined = orMissing("join", () -> placement.next(candidate.plan(topology, topology.plus(scenario.joiner()))));
+        this.keys = Movement.counting(placement, joined == null ? placement : joined);
     }
 
-    /**
-     * The figures of a placement.
-     *
-     * @throws IllegalArgumentException if it cannot serve the topology
-     */
-    static Row of(Candidate candidate, Scenario scenario) {
-        return new Survey(candidate, scenario).row();
+    Placement placement() {
+        return placement;
     }
 
-    private Row row() {
-        Node joiner = scenario.joiner();
-        Placement joined = orMissing("join", () -> placement.next(candidate.change(topology, topology.plus(joiner))));
-        NodeMovement join = joined == null
+    void count(byte[] key, int offset, int length) {
+        keys.add(key, offset, length);
+    }
+
+    /** The figures. Call this once, after all keys are counted. */
+    Row row(boolean withKeys) {
+        Placement after = joined;
+        String joiner = scenario.joiner().id();
+        NodeMovement join = after == null
                 ? null
-                : orMissing("join", () -> NodeMovement.ofJoin(Movement.of(placement, joined), joiner.id()));
+                : orMissing("join", () -> NodeMovement.ofJoin(Movement.of(placement, after), joiner));
         boolean several = scenario.activeNodes() > 1;
         Leaves losses = several ? orMissing("loss", this::losses) : null;
-        Leaves leaves = several && isOfItsOwn() ? orMissing("leave", this::leaves) : losses;
-        return new Row(candidate, placement, balance, joined, join, leaves, losses, List.copyOf(missing));
+        boolean leavesDiffer = candidate.isPlanned() || scenario.leaver().isPresent();
+        Leaves leaves = several && leavesDiffer ? orMissing("leave", this::leaves) : losses;
+        Counted counted = withKeys ? new Counted(keys.balanceBefore(), after == null ? null : keys.moved()) : null;
+        long bytes = placement.footprint().bytes();
+        return new Row(candidate, balance, bytes, counted, after != null, join, leaves, losses, List.copyOf(missing));
     }
 
     private <T> @Nullable T orMissing(String figure, Supplier<T> work) {
@@ -59,11 +70,6 @@ final class Survey {
         }
     }
 
-    /** Whether leaves are other than losses: planned for, or of one node only. */
-    private boolean isOfItsOwn() {
-        return candidate.isPlanned() || scenario.leaver().isPresent();
-    }
-
     private Leaves losses() {
         return Heirs.knows(placement)
                 ? new Leaves(Heirs.of(placement), scenario.activeNodes())
@@ -73,8 +79,8 @@ final class Survey {
     private Leaves leaves() {
         List<Node> named = scenario.leaver().flatMap(topology::node).stream().toList();
         return named.isEmpty()
-                ? rebuilt(candidate::change, Loss.sample(balance), scenario.activeNodes())
-                : rebuilt(candidate::change, named, 1);
+                ? rebuilt(candidate::plan, Loss.sample(balance), scenario.activeNodes())
+                : rebuilt(candidate::plan, named, 1);
     }
 
     private Leaves rebuilt(BinaryOperator<Topology> change, List<Node> leavers, int nodes) {
