@@ -210,7 +210,7 @@ class CheckCommandTest {
         assertThat(run.lines())
                 .endsWith(
                         "Load: max/mean 1.500 (measured)",
-                        "No other weights are proposed: the document gives the points, so weights move nothing.");
+                        "No other weights are proposed: in this placement weights move nothing.");
         assertThat(run.text()).doesNotContain("clockwise plan");
     }
 
@@ -264,5 +264,12 @@ class CheckCommandTest {
         assertThat(CommandRun.of("check", "--nodes", "a=0", "--keys", ExampleFiles.keys(folder))
                         .code())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void noWeightsAreAdvisedForJump() {
+        CommandRun run =
+                CommandRun.of("check", "--nodes", "a,b", "--placement", "jump", "--load", "a=5,b=1", "--size", "b=2");
+        assertThat(run.text()).contains("equal-weights", "uneven-load").doesNotContain("clockwise plan");
     }
 }

@@ -381,4 +381,11 @@ class CompareCommandTest {
         assertThat(CommandRun.atTerminal("compare", "-t", file).text())
                 .contains("\u001b[1mAdvice\u001b[0m: ");
     }
+
+    @Test
+    void aPlacementThatIsKeptIsNotComparedWithItself() {
+        JsonNode advice = json("--nodes", "shard-0,shard-1,shard-2", "--placement", "jump").get("advice");
+        assertThat(advice.get("keep").asBoolean()).isTrue();
+        assertThat(advice.get("reason").asString()).doesNotContain("while jump");
+    }
 }

@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = {
-            "Goes through the production checklist of a topology and prints what is likely to hurt: each finding with"
-                    + " its figure, the limit and the remedy. docs/checklist.md lists them.",
+            "Prints what is likely to hurt in production.",
+            "Each finding has a figure, a limit and a remedy. docs/checklist.md lists them.",
             "With --keys it tells skew of the ring from skew of the keys, with --load it proposes weights. Nothing is"
                     + " changed."
         },

@@ -6,6 +6,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.JumpRule;
 import dev.clockwise.planner.Planner;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -73,10 +74,11 @@ record CheckInput(
         return "clockwise compare " + options + " --within " + maxBalance.toPlainString();
     }
 
-    /** Whether weights decide the shares. They do not if the points are given by hand. */
+    /** Whether weights decide the shares. They do not in jump, or if the points are given by hand. */
     boolean hasWeights() {
         PlacementRule rule = topology().rule();
-        return rule.givenPoints().isEmpty() || Planner.of(rule).isPresent();
+        boolean byHand = rule.givenPoints().isPresent() && Planner.of(rule).isEmpty();
+        return !byHand && !(rule.form(topology()) instanceof JumpRule);
     }
 
     /** What a node can take relative to the others. Without {@code --size} this is its weight. */

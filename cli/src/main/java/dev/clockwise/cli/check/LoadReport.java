@@ -70,14 +70,17 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String whyN
             return new LoadReport(now, null, "each node is within 5 % of what it should take");
         }
         if (!input.hasWeights()) {
-            return new LoadReport(now, null, "the document gives the points, so weights move nothing");
+            return new LoadReport(now, null, "in this placement weights move nothing");
         }
         List<NodeLoad> next = now.stream().map(NodeLoad::corrected).toList();
         if (next.equals(now)) {
             return new LoadReport(now, null, "the weights are at their limits");
         }
         try {
-            return new LoadReport(next, propose(input, next), "");
+            Proposal proposal = propose(input, next);
+            return proposal.moved().isZero()
+                    ? new LoadReport(now, null, "the new weights would move no key")
+                    : new LoadReport(next, proposal, "");
         } catch (IllegalArgumentException e) {
             return new LoadReport(now, null, "this placement cannot take the weights that the load asks for");
         }

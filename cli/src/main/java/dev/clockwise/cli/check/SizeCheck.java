@@ -43,6 +43,6 @@ final class SizeCheck implements Check {
                 input.hasWeights()
                         ? "set each node's weight to its size: see what that moves with clockwise plan "
                                 + input.options() + " --weight ID=SIZE"
-                        : "give each node points and a weight that fit its size; weights alone move nothing here");
+                        : "use other points or another placement; weights alone move nothing here");
     }
 }

@@ -216,7 +216,7 @@ record Advice(Row choice, String reason, @Nullable Share price) {
         /** How even a row is, and what is wrong with the present placement. */
         private String againstOwn(Row row) {
             Row own = own();
-            return own == null
+            return own == null || row.own()
                     ? shown(row)
                     : shown(row) + ", while " + own.candidate().name() + " " + fault(own);
         }

@@ -190,7 +190,7 @@ class LoadCheckTest {
         Inputs inputs = Inputs.of(Placement.of(Topology.of(given, nodes))).load("A=1", "B=2", "C=3");
         assertThat(remedy(inputs))
                 .isEqualTo(
-                        "give node \"C\" fewer keys, or raise --balance; the document gives the points, so weights"
+                        "give node \"C\" fewer keys, or raise --balance; in this placement weights"
                                 + " move nothing");
         assertThat(report(inputs.input()).proposal()).isNull();
     }
