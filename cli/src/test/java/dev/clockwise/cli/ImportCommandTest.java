@@ -20,6 +20,9 @@ class ImportCommandTest {
 
     private static final String EXAMPLE = ExampleFiles.path("twemproxy.yml");
 
+    private static final String MEMCACHED =
+            ":1: note: this is a memcached pool: you can plan and check it, but clockwise up serves only Redis\n";
+
     @TempDir
     private Path folder = Path.of("");
 
@@ -138,7 +141,7 @@ class ImportCommandTest {
         Path out = folder.resolve("a.yaml");
         CommandRun run = CommandRun.of("import", file, "--out", out.toString());
         assertThat(run.code()).as(run.err()).isZero();
-        assertThat(run.err()).isEmpty();
+        assertThat(run.err()).isEqualTo(file + MEMCACHED);
         assertThat(run.text()).isEmpty();
         Placement placement = Placement.of(TopologyDocument.read(out));
         Node owner = placement.owner("user:42");
@@ -196,7 +199,7 @@ class ImportCommandTest {
         assertThat(run.err())
                 .isEqualTo(file
                         + ":4: note: pool b was left out: distribution: random draws a server for each request, so no"
-                        + " key has one\n");
+                        + " key has one\n" + file + MEMCACHED);
         CommandRun random = CommandRun.of("import", file, "--pool", "b");
         assertThat(random.code()).isEqualTo(2);
         assertThat(random.err())
@@ -273,5 +276,23 @@ class ImportCommandTest {
                 .startsWith(
                         "clockwise import: " + text + ": looks like no configuration that is known: name its form with"
                                 + " --format, one of redis-nodes, ");
+    }
+
+    @Test
+    void aPasswordIsWarnedOfAndNeverShown() throws IOException {
+        CommandRun run = CommandRun.of(
+                "import", file("t.yml", "a:", "  redis: true", "  redis_auth: s3cret", "  servers:", "    - a:6379:1"));
+        assertThat(run.code()).isEqualTo(1);
+        assertThat(run.err()).contains(":3: warning: redis_auth", "redis://:PASSWORD@HOST:PORT", "users");
+        assertThat(run.err() + run.text()).doesNotContain("s3cret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "0, 0"})
+    void onlyAnotherDatabaseThan0IsWarnedOf(int database, int code) throws IOException {
+        CommandRun run = CommandRun.of(
+                "import", file("t.yml", "a:", "  servers:", "    - a:6379:1", "  redis: true", "  redis_db: " + database));
+        assertThat(run.code()).isEqualTo(code);
+        assertThat(run.err().contains(":5: warning: redis_db: 3")).isEqualTo(code == 1);
     }
 }

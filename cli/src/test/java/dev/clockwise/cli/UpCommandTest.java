@@ -356,4 +356,42 @@ class UpCommandTest {
         assertThat(run.code()).isEqualTo(Exit.FAULT);
         assertThat(run.err()).contains("ids are shown everywhere").doesNotContain("s3cret");
     }
+
+    @Test
+    void replicasAreSaidNotToBeCarriedOut() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("t.yaml"), "clockwise: 1\nreplicas: 2\nnodes: [{ id: a, address: \"127.0.0.1:1\" }]\n");
+        try (Up up = up("-t", file.toString(), "--admin-port", "off")) {
+            assertThat(Files.readString(up.log())).contains("replicas: 2", "keeps no copies");
+        }
+    }
+
+    @Test
+    void aConfigurationOfAnotherSystemMustBeImportedFirst() {
+        String file = ExampleFiles.path("twemproxy.yml");
+        for (String option : List.of("-t", "-c")) {
+            CommandRun run = CommandRun.of("up", option, file);
+            assertThat(run.code()).isEqualTo(2);
+            assertThat(run.err()).contains("clockwise import " + file).hasLineCount(1);
+        }
+    }
+
+    /** The port is taken, so that the test ends even if the pool is accepted. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            twemproxy | p: { servers: ["127.0.0.1:1:1"] }                           | is a memcached server
+            twemproxy | p: { servers: ["127.0.0.1:1:1 a"], redis: false }           | is a memcached server
+            mcrouter  | { "pools": { "p": { "servers": ["127.0.0.1:1"] } } }        | is a memcached server
+            twemproxy | p: { servers: ["127.0.0.1:1:1"], redis: true, redis_db: 3 } | move the keys to database 0
+            """)
+    void anImportedPoolThatCannotBeServedIsRefused(String format, String text, String reason) throws IOException {
+        CommandRun imported = CommandRun.withInput(text.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", format);
+        Path file = Files.writeString(folder.resolve("t.yaml"), imported.text());
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CommandRun run = CommandRun.of("up", "-t", file.toString(), "--port", String.valueOf(taken.getLocalPort()));
+            assertThat(run.code()).isEqualTo(2);
+            assertThat(run.err()).contains(reason).hasLineCount(1);
+        }
+        assertThat(imported.err()).contains("clockwise up serves only");
+    }
 }

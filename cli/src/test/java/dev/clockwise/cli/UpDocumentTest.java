@@ -260,4 +260,22 @@ class UpDocumentTest {
         assertThat(run.code()).isEqualTo(2);
         assertThat(List.of(run.err())).allSatisfy(line -> assertThat(line).contains("-c names a document"));
     }
+
+    @Test
+    void replicasAreSaidNotToBeCarriedOut() throws IOException {
+        topology(1);
+        Path file = folder.resolve("topology.yaml");
+        Files.writeString(file, Files.readString(file) + "replicas: 2\n");
+        assertThat(port(start(document(0, "1s")).inputReader(StandardCharsets.UTF_8))).isPositive();
+        assertThat(Files.readString(folder.resolve("errors.txt"))).contains("cluster cache has replicas: 2", "keeps no copies");
+    }
+
+    @Test
+    void aConfigurationOfAnotherSystemMustBeImportedFirst() throws IOException {
+        Path foreign = Files.copy(Path.of(ExampleFiles.path("twemproxy.yml")), folder.resolve("topology.yaml"));
+        Path file = Files.writeString(folder.resolve("server.yaml"), document(0, "1s"));
+        CommandRun run = CommandRun.of("up", "-c", file.toString());
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains("clockwise import " + foreign).hasLineCount(1);
+    }
 }

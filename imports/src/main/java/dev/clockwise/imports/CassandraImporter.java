@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,7 +176,7 @@ final class CassandraImporter {
         if (!others.isEmpty()) {
             pool.warn(
                     pool.place(),
-                    "the tokens of other data centres were left out (" + Shown.list(others, 8)
+                    "the tokens of other data centres were left out (" + Wording.list(others, 8)
                             + "): owners are those of NetworkTopologyStrategy in this one; SimpleStrategy goes round the"
                             + " tokens of all");
         }

@@ -99,6 +99,7 @@ final class McrouterImporter {
             return;
         }
         pool.dialect(dialect);
+        pool.markAsMemcached();
         Word salt = use.salt();
         if (salt != null && !salt.text().isEmpty()) {
             pool.warn(

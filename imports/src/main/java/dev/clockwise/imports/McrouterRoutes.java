@@ -1,11 +1,11 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
 import dev.clockwise.topology.document.Value.Sequence;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -90,7 +90,7 @@ final class McrouterRoutes {
             pool.note(
                     name.place(),
                     "routes around the pools were left out, which decide the pools that a request goes to: "
-                            + Shown.list(List.copyOf(others), 8));
+                            + Wording.list(List.copyOf(others), 8));
         }
         if (found.isEmpty()) {
             if (routed) {

@@ -12,6 +12,7 @@ import dev.clockwise.placement.Listing;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ public final class Pool {
     private String dialect = "";
     private @Nullable DocumentException refusal;
     private @Nullable Topology built;
+    private @Nullable UnaryOperator<String> addresses;
     private String reason = "";
 
     Pool(String name, Place place) {
@@ -86,6 +89,17 @@ public final class Pool {
             refuse(at, "its servers must be distinct (" + Shown.quoted(node.id()) + " was given twice)");
         }
         places.putIfAbsent(node.id(), at);
+    }
+
+    /** Makes the address of each node from its host and port. An address never decides an owner. */
+    void spellAddresses(UnaryOperator<String> spelling) {
+        addresses = spelling;
+    }
+
+    /** Says in the addresses that the servers are not Redis, so that the router refuses them. */
+    void markAsMemcached() {
+        spellAddresses(server -> "memcached://" + server);
+        note(place, "this is a memcached pool: you can plan and check it, but clockwise up serves only Redis");
     }
 
     /** Whether it is known to have no topology, so that more of its servers need not be read. */
@@ -182,7 +196,7 @@ public final class Pool {
 
     private static String lines(SortedSet<Integer> lines) {
         return (lines.size() == 1 ? "line " : "lines ")
-                + Shown.list(lines.stream().map(String::valueOf).toList(), MOST_LINES);
+                + Wording.list(lines.stream().map(String::valueOf).toList(), MOST_LINES);
     }
 
     /**
@@ -246,7 +260,8 @@ public final class Pool {
             for (String attribute : next.attributes().keySet()) {
                 next = asked.contains(attribute) ? next : next.withAttribute(attribute, null);
             }
-            listed.add(next);
+            String server = node.address() == null ? node.id() : node.address();
+            listed.add(addresses == null ? next : next.withAddress(addresses.apply(server)));
         }
         return listed;
     }

@@ -4,10 +4,10 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.topology.document.Place;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 
 /** Puts the masters of a Redis Cluster and their slots together. Not safe for several threads. */
 final class RedisMasters {
@@ -63,7 +63,7 @@ final class RedisMasters {
         if (missing > 0) {
             pool.warn(
                     place,
-                    String.format(Locale.ROOT, "%,d of %,d slots ", missing, SLOTS)
+                    Wording.count(missing) + " of " + Wording.count(SLOTS) + " slots "
                             + (missing == 1
                                     ? "is served by no master (slot " + served.nextClearBit(0)
                                             + "): the topology gives it to the node that ranks first for it"
@@ -74,7 +74,7 @@ final class RedisMasters {
         if (replicas > 0) {
             pool.note(
                     place,
-                    String.format(Locale.ROOT, "%,d", replicas) + (replicas == 1 ? " replica was" : " replicas were")
+                    Wording.plural(replicas, "replica was", "replicas were")
                             + " left out: replicas serve the slots of their masters");
         }
         return pool;

@@ -11,9 +11,14 @@ import dev.clockwise.topology.document.Shown;
  */
 public record Remark(int line, boolean isWarning, String text) {
 
+    /** Escapes the text, because parts of it come from the configuration. */
+    public Remark {
+        text = Shown.line(text);
+    }
+
     /** {@code note: …} or {@code warning: …}, on one line. */
     @Override
     public String toString() {
-        return (isWarning ? "warning: " : "note: ") + Shown.line(text);
+        return (isWarning ? "warning: " : "note: ") + text;
     }
 }

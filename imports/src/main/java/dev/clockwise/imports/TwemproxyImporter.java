@@ -17,6 +17,9 @@ final class TwemproxyImporter {
     private static final Pattern TYPICAL = Pattern.compile("[ \\t]+\"?servers\"?:[ \\t]*(#.*)?");
     private static final List<String> DISTRIBUTIONS = List.of("ketama", "modula", "random");
 
+    private static final String PASSWORD = "redis_auth was left out, because it is secret: for clockwise up, give each"
+            + " node the address redis://:PASSWORD@HOST:PORT, and add users to a server document so that clients log in";
+
     /** Settings that place no key. */
     private static final Set<String> HARMLESS = Set.of(
             "listen",
@@ -26,8 +29,6 @@ final class TwemproxyImporter {
             "tcpkeepalive",
             "reuse_port",
             "redis",
-            "redis_auth",
-            "redis_db",
             "preconnect",
             "server_connections",
             "server_retry_timeout",
@@ -51,6 +52,7 @@ final class TwemproxyImporter {
     private static Pool pool(Word name, Mapping settings) {
         Pool pool = new Pool(name.text(), name.place());
         pool.dialect("twemproxy-ketama");
+        readProtocol(pool, settings);
         settings.fields().forEach((key, setting) -> {
             switch (key) {
                 case "servers" -> addServers(pool, setting.value().sequence(key).items());
@@ -58,6 +60,8 @@ final class TwemproxyImporter {
                 case "hash" -> pool.parameter("hash", Word.of(setting.value(), key));
                 case "hash_tag" -> pool.parameter("hashTag", tag(Word.of(setting.value(), key)));
                 case "auto_eject_hosts" -> eject(pool, Word.of(setting.value(), key));
+                case "redis_db" -> readDatabase(pool, Word.of(setting.value(), key));
+                case "redis_auth" -> pool.warn(setting.name(), PASSWORD);
                 default -> leaveOut(pool, new Word(key, setting.name()));
             }
         });
@@ -65,6 +69,26 @@ final class TwemproxyImporter {
             pool.refuse(name.place(), "it has no servers");
         }
         return pool;
+    }
+
+    /** twemproxy speaks memcached unless the pool says {@code redis: true}. */
+    private static void readProtocol(Pool pool, Mapping settings) {
+        Word redis = Fields.word(settings, "redis");
+        if (redis == null || redis.oneOf("redis", List.of("true", "false")).equals("false")) {
+            pool.markAsMemcached();
+        }
+    }
+
+    /** The database goes into the addresses. So the router refuses them, and does not serve an empty database 0. */
+    private static void readDatabase(Pool pool, Word value) {
+        long database = value.integer("redis_db", 0, Integer.MAX_VALUE);
+        if (database != 0) {
+            pool.spellAddresses(server -> "redis://" + server + "/" + database);
+            pool.warn(
+                    value.place(),
+                    "redis_db: " + database + " is kept in the addresses, but clockwise up serves only database 0:"
+                            + " move the keys there, then remove /" + database + " from each address");
+        }
     }
 
     private static void leaveOut(Pool pool, Word setting) {

@@ -21,6 +21,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.hash",
                         "dev.clockwise.placement",
                         "dev.clockwise.topology.document",
+                        "dev.clockwise.topology.text",
                         "java.lang..",
                         "java.math",
                         "java.nio.file",

@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>The router keeps no copies: a key is written to its owner only, even if the topology has {@code replicas} above 1.
+ *
  * <p>Nothing here waits: each method returns a stage that is completed, in the router's one thread, when the reply is there,
  * so what depends on it must not block; hand longer work to an executor. A stage fails with a {@link CommandException}.
  * Cancelling one keeps the command from being sent if it was not yet, and drops its reply otherwise. Commands of one thread

@@ -1,6 +1,7 @@
 package dev.clockwise.server;
 
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetLog;
 import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisSession;
 import dev.clockwise.router.redis.StandIns;
@@ -112,6 +113,7 @@ public final class RedisListener implements AutoCloseable {
         StandIns standIns = new StandIns(options.standInLife());
         Fleet fleet = Fleet.start(source, threads.loops(), options.fleet(), standIns);
         try {
+            FleetLog.warnOfReplicas("cluster " + options.cluster(), source.current());
             return new RedisListener(threads, owns, fleet, standIns, options);
         } catch (IOException | RuntimeException e) {
             fleet.close();

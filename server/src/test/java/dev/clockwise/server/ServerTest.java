@@ -8,6 +8,7 @@ import dev.clockwise.topology.document.DocumentException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,24 @@ class ServerTest {
                 replies.add(client.ask("SINTER a b" + i).replaceAll("(?s)^-CROSSNODE .*live at several.*", "refused"));
             }
             assertThat(replies).containsOnly("*0\r\n", "refused").contains("*0\r\n", "refused");
+        }
+    }
+
+    /** Another type of placement would move most keys of an imported pool. */
+    @Test
+    void theAdviceForKeysThatAreApartKeepsThePlacement() throws IOException {
+        Files.writeString(folder.resolve("imported.yaml"), """
+                clockwise: 1
+                placement: { dialect: twemproxy-ketama }
+                nodes: [{ id: "127.0.0.1:1", order: 0 }]
+                """);
+        String document = "clockwise: 1\nclusters: [{ name: a, listen: 127.0.0.1:0, topology: imported.yaml }]";
+        try (Site site = new Site(folder, document);
+                Talk client = site.talk()) {
+            assertThat(client.ask("RENAME a b"))
+                    .startsWith("-CROSSNODE")
+                    .doesNotContain("type: slots")
+                    .contains("hashTag", "clockwise plan");
         }
     }
 }

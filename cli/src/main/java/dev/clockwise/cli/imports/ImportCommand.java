@@ -17,6 +17,7 @@ import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,7 +142,7 @@ public final class ImportCommand implements Callable<Integer> {
             return List.of(pools.get(0)); // to tell why it has no topology
         }
         if (placing.size() > 1 && !all) {
-            throw new Fault(configuration.name() + " has " + placing.size() + " pools, " + Shown.list(placing.stream().map(Pool::name).toList(), 20)
+            throw new Fault(configuration.name() + " has " + placing.size() + " pools, " + Wording.list(placing.stream().map(Pool::name).map(Shown::cut).toList(), 20)
                     + ": choose one with --pool NAME, or write each with --all --out DIR");
         }
         return placing;

@@ -257,15 +257,20 @@ public final class TopologyOptions {
         try {
             return new NamedTopology(name, TopologyDocument.read(file));
         } catch (DocumentException e) {
-            Format format = foreignFormat(file);
-            if (format == null) {
-                throw e;
-            }
-            throw new Fault(
-                    Text.plain(name) + " is no topology document but looks like " + format.description()
-                            + ": write its document with clockwise import " + Text.shell(name) + " --out FILE first",
-                    e);
+            throw withImportAdvice(e);
         }
+    }
+
+    /** The error of a file, or the advice to import the file if it belongs to another system. */
+    public static RuntimeException withImportAdvice(DocumentException error) {
+        String name = error.document();
+        Format format = foreignFormat(Path.of(name));
+        return format == null
+                ? error
+                : new Fault(
+                        Text.plain(name) + " is no topology document but looks like " + format.description()
+                                + ": write its document with clockwise import " + Text.shell(name) + " --out FILE first",
+                        error);
     }
 
     /** The format of another system that a file seems to have; null if there is none. */

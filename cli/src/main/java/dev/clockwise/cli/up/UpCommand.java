@@ -20,6 +20,7 @@ import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.file.FileTopologySource;
 import dev.clockwise.topology.json.PublicAddress;
 import java.io.IOException;
@@ -115,8 +116,16 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     @Override
-    @SuppressWarnings("try") // the log is only to be open meanwhile
     public Integer call() throws IOException, InterruptedException {
+        try {
+            return serve();
+        } catch (DocumentException e) {
+            throw TopologyOptions.withImportAdvice(e);
+        }
+    }
+
+    @SuppressWarnings("try") // the log is only to be open meanwhile
+    private int serve() throws IOException, InterruptedException {
         LogFormat format = LogFormat.named(log);
         if (format == null) {
             throw new Fault("--log must be text or json (was \"" + Text.plain(log) + "\"): give one of them");

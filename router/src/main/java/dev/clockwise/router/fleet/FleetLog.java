@@ -17,6 +17,17 @@ public final class FleetLog implements FleetEvents {
                 "topology of epoch {} holds, {} nodes",
                 topology.epoch(),
                 topology.nodes().size());
+        warnOfReplicas("the new topology", topology);
+    }
+
+    /** Warns if a topology asks for copies. {@code subject} is what the warning calls it. */
+    public static void warnOfReplicas(String subject, Topology topology) {
+        if (topology.replicas() > 1) {
+            LOG.warn(
+                    "{} has replicas: {}, but the router keeps no copies: each key is written to its owner only",
+                    subject,
+                    topology.replicas());
+        }
     }
 
     @Override

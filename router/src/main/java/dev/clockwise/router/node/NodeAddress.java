@@ -36,6 +36,10 @@ public record NodeAddress(
      */
     public static NodeAddress of(Node node) {
         String text = node.address() == null ? node.id() : node.address();
+        if (node.address() != null && text.startsWith("memcached://")) {
+            throw new IllegalArgumentException("node " + node.quotedId() + " is a memcached server, and the router"
+                    + " serves only Redis: keep your memcached proxy for this pool; nothing was changed");
+        }
         try {
             URI uri = new URI(text.contains("://") ? text : "redis://" + bracketed(text));
             boolean tls = "rediss".equals(uri.getScheme());
@@ -71,7 +75,8 @@ public record NodeAddress(
         if (!bare || uri.getRawQuery() != null || uri.getRawFragment() != null) {
             throw new IllegalArgumentException(whose(node)
                     + " must end with the port, for a router serves database 0 of a node, without options (had a"
-                    + (bare ? " query" : " path") + " behind it): remove what follows the port; nothing was changed");
+                    + (bare ? " query behind it): " : " path behind it): move the keys to database 0, then ")
+                    + "remove what follows the port; nothing was changed");
         }
     }
 

@@ -172,7 +172,8 @@ final class KeyNodes {
         HashTag tag =
                 view.placement().hasPositions() ? view.placement().keyHash().tag() : null;
         return tag == null
-                ? "the placement has no hash tag, so give it one, such as { type: slots, tag: \"{}\" }"
+                ? "the placement has no hash tag; adding one (tag, or hashTag in a dialect) can move keys,"
+                        + " so try it with clockwise plan first"
                 : "give them the same " + tag.open() + "tag" + tag.close();
     }
 

@@ -1,7 +1,5 @@
 package dev.clockwise.topology.document;
 
-import java.util.List;
-
 /** Spells any text so that it stays within one line of a message. Safe for any thread. */
 public final class Shown {
 
@@ -19,12 +17,6 @@ public final class Shown {
         return text.length() <= LONGEST_VALUE
                 ? line(text)
                 : line(text.substring(0, boundary(text, LONGEST_VALUE))) + "…";
-    }
-
-    /** At most {@code most} names, as in {@code a, b, c and 4 more}. */
-    public static String list(List<String> names, int most) {
-        String shown = String.join(", ", names.stream().limit(most).map(Shown::cut).toList());
-        return names.size() <= most ? shown : shown + " and " + (names.size() - most) + " more";
     }
 
     /** The text on one line, without what lies in the middle where it is longer than {@code limit}. */
