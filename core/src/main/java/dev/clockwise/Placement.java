@@ -3,7 +3,6 @@ package dev.clockwise;
 import dev.clockwise.hash.DirectBytes;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.hash.Utf8;
-import dev.clockwise.placement.ListedPlacement;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Ownership;
 import java.nio.ByteBuffer;
@@ -186,7 +185,7 @@ public interface Placement {
      * @throws UnsupportedOperationException if keys {@linkplain #hasPositions() have no positions} here
      */
     default int ownersAt(long position, Node[] into) {
-        return ownersAt(new Position(0, position), into.length).copyInto(into);
+        return ownersAt(Position.of(position), into.length).copyInto(into);
     }
 
     /**
@@ -200,7 +199,8 @@ public interface Placement {
      * @throws IllegalArgumentException if {@code copies} is below 1
      */
     default Placement withLists(int copies) {
-        return ListedPlacement.of(this, copies);
+        throw new UnsupportedOperationException("lists can be kept where a placement has cells; "
+                + topology().rule().type() + " has none: ask it for each list");
     }
 
     /**

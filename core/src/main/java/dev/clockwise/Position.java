@@ -5,7 +5,8 @@ import java.math.BigInteger;
 /**
  * A place in a rule's space of hash values: an unsigned integer below 2^128.
  *
- * <p>Immutable and safe for any thread. Ordered as unsigned integers.
+ * <p>Native placements use the lower 64 bits only. Cassandra and rings on a whole MD5 digest need the others.
+ * Immutable and safe for any thread. Ordered as unsigned integers.
  *
  * @param high the upper 64 bits, unsigned
  * @param low the lower 64 bits, unsigned
@@ -54,6 +55,34 @@ public record Position(long high, long low) implements Comparable<Position> {
     public BigInteger toBigInteger() {
         BigInteger lower = unsigned(low);
         return high == 0 ? lower : unsigned(high).shiftLeft(64).add(lower);
+    }
+
+    /** The sum, modulo 2^128. */
+    public Position plus(Position other) {
+        long sum = low + other.low;
+        return new Position(high + other.high + (Long.compareUnsigned(sum, low) < 0 ? 1 : 0), sum);
+    }
+
+    /** The difference, modulo 2^128. */
+    public Position minus(Position other) {
+        return new Position(high - other.high - (Long.compareUnsigned(low, other.low) < 0 ? 1 : 0), low - other.low);
+    }
+
+    /** What is left after dividing by a positive number. */
+    public long remainder(long divisor) {
+        return high == 0
+                ? Long.remainderUnsigned(low, divisor)
+                : toBigInteger().mod(BigInteger.valueOf(divisor)).longValue();
+    }
+
+    /** The position after this one, modulo 2^128. */
+    public Position next() {
+        return plus(of(1));
+    }
+
+    /** The position before this one, modulo 2^128. */
+    public Position previous() {
+        return minus(of(1));
     }
 
     /** The unsigned value of the 64 bits of {@code bits}. */

@@ -46,7 +46,7 @@ final class Shares {
     private static void addSpans(Spans spans, KeyMeasure.Tally[] tallies) {
         for (int cell = 0; cell < spans.cells(); cell++) {
             tallies[spans.ownerNumber(cell)].add(
-                    spans.startHigh(cell), spans.startLow(cell), spans.endHigh(cell), spans.endLow(cell));
+                    spans.start(cell), spans.end(cell));
         }
     }
 

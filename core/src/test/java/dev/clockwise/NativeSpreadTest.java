@@ -163,7 +163,7 @@ class NativeSpreadTest {
         private double[] lengths() {
             Arcs arcs = (Arcs) ring().ownership();
             return IntStream.range(1, arcs.cells() - 1)
-                    .mapToDouble(cell -> fraction(arcs.endLow(cell) - arcs.startLow(cell)))
+                    .mapToDouble(cell -> fraction(arcs.end(cell).low() - arcs.start(cell).low()))
                     .toArray();
         }
     }
@@ -193,7 +193,7 @@ class NativeSpreadTest {
     void pointsFillTheSpaceEvenly(Names names) {
         Arcs arcs = (Arcs) names.ring().ownership();
         long[] points =
-                IntStream.range(1, arcs.cells()).mapToLong(arcs::startLow).toArray();
+                IntStream.range(1, arcs.cells()).mapToLong(cell -> arcs.start(cell).low()).toArray();
         assertChance(gTest(even(256), bytes(points, 56)));
     }
 

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -244,26 +245,17 @@ public final class PositionHash {
     }
 
     /**
-     * The positions that consecutive cuts of the digest of a point's label, a range of bytes, give: the {@code n}th
-     * starts where the one before it ends. Writes {@code count} positions from {@code index} on. A label is hashed
+     * Gives {@code count} points of a label to {@code into}. They are consecutive cuts of its digest. A label is hashed
      * whole, whatever the tag.
-     *
-     * @param high receives the upper words; unused where the space is narrow
      */
-    public void positions(byte[] bytes, int offset, int length, int count, long[] high, long[] low, int index) {
+    public void positions(byte[] bytes, int offset, int length, int count, Consumer<Position> into) {
         if (count == 1 && space.isNarrow()) {
-            low[index] = wholeNarrow(bytes, offset, length);
+            into.accept(Position.of(wholeNarrow(bytes, offset, length)));
             return;
         }
         byte[] digest = function.digest(bytes, offset, length);
         for (int i = 0; i < count; i++) {
-            if (space.isNarrow()) {
-                low[index + i] = narrowOf(digest, cut.after(i));
-            } else {
-                Position position = wideOf(digest, cut.after(i));
-                high[index + i] = position.high();
-                low[index + i] = position.low();
-            }
+            into.accept(space.isNarrow() ? Position.of(narrowOf(digest, cut.after(i))) : wideOf(digest, cut.after(i)));
         }
     }
 

@@ -11,16 +11,15 @@ import java.util.Arrays;
 import java.util.RandomAccess;
 
 /**
- * The arcs of a movement, as long as their pairs of owners allow; the one that wraps comes last. Kept in arrays of
- * primitives (24 bytes an arc) and shown as {@link Arc} objects made on demand. Immutable once built; safe for any
+ * The arcs of a movement, as long as their pairs of owners allow; the one that wraps comes last. Kept in arrays 
+ * (44 bytes an arc) and shown as {@link Arc} objects made on demand. Immutable once built; safe for any
  * thread.
  */
 final class ArcList extends AbstractList<Arc> implements RandomAccess {
 
     private final Partition before;
     private final Partition after;
-    private long[] high = new long[16];
-    private long[] low = new long[16];
+    private Position[] starts = new Position[16];
     private int[] ownersBefore = new int[16];
     private int[] ownersAfter = new int[16];
     /** Runs of one pair of owners from position 0 to the end of the space: the wrap makes two of them. */
@@ -37,24 +36,22 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
         ArcSweep.forEach(
                 before,
                 after,
-                (cellBefore, cellAfter, fromHigh, fromLow, toHigh, toLow) ->
-                        list.append(fromHigh, fromLow, before.ownerNumber(cellBefore), after.ownerNumber(cellAfter)));
+                (cellBefore, cellAfter, from, to) ->
+                        list.append(from, before.ownerNumber(cellBefore), after.ownerNumber(cellAfter)));
         return list;
     }
 
-    private void append(long fromHigh, long fromLow, int ownerBefore, int ownerAfter) {
+    private void append(Position from, int ownerBefore, int ownerAfter) {
         if (runs > 0 && ownersBefore[runs - 1] == ownerBefore && ownersAfter[runs - 1] == ownerAfter) {
             return;
         }
-        if (runs == low.length) {
+        if (runs == starts.length) {
             int room = runs * 2;
-            high = Arrays.copyOf(high, room);
-            low = Arrays.copyOf(low, room);
+            starts = Arrays.copyOf(starts, room);
             ownersBefore = Arrays.copyOf(ownersBefore, room);
             ownersAfter = Arrays.copyOf(ownersAfter, room);
         }
-        high[runs] = fromHigh;
-        low[runs] = fromLow;
+        starts[runs] = from;
         ownersBefore[runs] = ownerBefore;
         ownersAfter[runs++] = ownerAfter;
     }
@@ -73,14 +70,14 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     }
 
     Position start(int run) {
-        return new Position(high[run], low[run]);
+        return starts[run];
     }
 
     Position end(int run) {
         if (run + 1 == runs) {
             return space().last();
         }
-        return new Position(high[run + 1] - (low[run + 1] == 0 ? 1 : 0), low[run + 1] - 1);
+        return starts[run + 1].previous();
     }
 
     /** The node of a number; {@link Node#NONE} for the number after the last. */

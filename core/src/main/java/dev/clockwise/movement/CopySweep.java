@@ -5,7 +5,6 @@ import dev.clockwise.CopyMovement.CopyArc;
 import dev.clockwise.CopyMovement.NodeCopies;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.KeyMeasure.Tally;
@@ -37,9 +36,9 @@ public final class CopySweep {
         Spans was = (Spans) before.ownership();
         Spans is = (Spans) after.ownership();
         CopySweep sweep = new CopySweep(after);
-        ArcSweep.forEach(was, is, (cellBefore, cellAfter, fromHigh, fromLow, toHigh, toLow) -> sweep.add(new CopyArc(
-                new Position(fromHigh, fromLow),
-                new Position(toHigh, toLow),
+        ArcSweep.forEach(was, is, (cellBefore, cellAfter, from, to) -> sweep.add(new CopyArc(
+                from,
+                to,
                 was.owners(cellBefore, copies),
                 is.owners(cellAfter, copies))));
         List<NodeCopies> nodes = sweep.sums.values().stream()
@@ -80,6 +79,6 @@ public final class CopySweep {
     }
 
     private static void count(CopyArc arc, Tally tally) {
-        tally.add(arc.from().high(), arc.from().low(), arc.to().high(), arc.to().low());
+        tally.add(arc.from(), arc.to());
     }
 }

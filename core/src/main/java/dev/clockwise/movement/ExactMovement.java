@@ -47,7 +47,7 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
             Position start = arcs.start(run);
             Position end = arcs.end(run);
             tallies.computeIfAbsent(arcs.ownerBefore(run) * width + arcs.ownerAfter(run), pair -> measure.tally())
-                    .add(start.high(), start.low(), end.high(), end.low());
+                    .add(start, end);
         }
         List<Flow> flows = new ArrayList<>();
         tallies.forEach((pair, tally) -> flows.add(

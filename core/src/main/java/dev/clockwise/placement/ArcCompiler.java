@@ -2,140 +2,110 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Position;
 import dev.clockwise.Space;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 
-/** Compiles sorted points, at least one, to arcs. O(points). Used once; not safe for several threads. */
+/** Turns the sorted points of a ring into its cells, by the ring's {@link Boundary}. O(points). Used once. */
 final class ArcCompiler {
 
-    private final Space space;
-    private final Members members;
-    private final Points points;
-    private final Boundary boundary;
-    private final Tie tie;
-    private final long @Nullable [] high;
-    private final long[] low;
-    private final int[] owners;
-    /** How many cells there are so far; the first starts at 0. */
-    private int cells = 1;
-    /** How many points lie where another does, so far. */
-    private int ties;
+    private static final Position ZERO = Position.of(0);
 
-    ArcCompiler(Space space, Members members, Points points, Boundary boundary, Tie tie) {
-        this.space = space;
-        this.members = members;
+    /** A point that owns nothing, and the cell after which a walk meets it. */
+    private record Loser(int cell, int point) {}
+
+    private final Space space;
+    private final Boundary boundary;
+    private final Points points;
+    private final Positions starts;
+
+    /** The point behind each entry of the {@link Arcs}. */
+    private final int[] entries;
+
+    private final List<Loser> losers = new ArrayList<>();
+    private int cells;
+
+    /** The compiler of at least one point. */
+    ArcCompiler(RingRule rule, Points points) {
+        this.space = rule.keyHash().space();
+        this.boundary = rule.boundary();
         this.points = points;
-        this.boundary = boundary;
-        this.tie = tie;
-        int room = points.count() + 1;
-        high = space.isNarrow() ? null : new long[room];
-        low = new long[room];
-        owners = new int[room];
+        starts = new Positions(space, points.count() + 1);
+        entries = new int[points.count() + 1];
     }
 
-    Arcs compile() {
-        if (boundary == Boundary.NEAREST) {
-            return new NearestArcs(space, members, points, tie).compile();
+    Arcs compile(Members members) {
+        switch (boundary) {
+            case AT_OR_BEFORE -> addCellsFromPoints();
+            case NEAREST -> NearestArcs.of(space, points).forEach(this::addCell);
+            default -> addCellsToPoints();
         }
         boolean down = boundary == Boundary.AT_OR_BEFORE;
-        if (down) {
-            addCellsFromPoints();
-        } else {
-            addCellsToPoints();
+        losers.sort(Comparator.comparingInt(loser -> down ? -loser.cell : loser.cell));
+        for (int i = 0; i < losers.size(); i++) {
+            Loser loser = losers.get(i);
+            long cellsBefore = down ? cells - loser.cell : loser.cell + 1;
+            starts.set(cells + i, Position.of(cellsBefore + i));
+            entries[cells + i] = loser.point;
         }
-        int losers = ties == 0 ? 0 : down ? addLosersDown() : addLosersUp();
-        return Arcs.of(space, members, cells, losers, down, high, low, owners);
+        int[] owners = new int[entries.length];
+        Arrays.setAll(owners, entry -> points.owner(entries[entry]));
+        return new Arcs(space, members, starts, owners, cells, losers.size(), down);
     }
 
-    /** A cell reaches up to its point. */
+    /** The rank of the point behind an entry of the compiled arcs. */
+    int point(int entry) {
+        return entries[entry];
+    }
+
+    /** A cell reaches up to its point. One more cell holds the positions beyond the last point. */
     private void addCellsToPoints() {
-        Position last = space.last();
-        boolean wraps = true;
+        boolean strictly = boundary == Boundary.STRICTLY_AFTER;
+        int last = points.winner(points.count() - 1);
+        boolean hasRest = strictly || !points.position(last).equals(space.last());
+        boolean restToLast = hasRest && boundary == Boundary.AT_OR_AFTER_OR_LAST;
+        // No position lies strictly before 0, so a point there has only the cell at the end.
+        int from = strictly && points.position(0).equals(ZERO) ? points.endOfTie(0) : 0;
+        for (int first = from, end; first < points.count(); first = end) {
+            end = points.endOfTie(first);
+            addCell(first, restToLast && first == last ? first + 1 : end);
+            if (strictly) {
+                starts.set(cells, points.position(first));
+            } else {
+                starts.set(cells, points.position(first).next());
+            }
+        }
+        if (restToLast) {
+            addCell(last, points.count());
+        } else if (hasRest) {
+            addCell(0, Math.max(1, from));
+        }
+    }
+
+    /** A cell begins at its point. One more cell holds the positions below the first point. */
+    private void addCellsFromPoints() {
+        if (!points.position(0).equals(ZERO)) {
+            entries[cells++] = points.winner(points.count() - 1);
+        }
         for (int first = 0, end; first < points.count(); first = end) {
             end = points.endOfTie(first);
-            ties += end - first - 1;
-            owners[cells - 1] = winner(first, end);
-            long startHigh = points.high(first);
-            long startLow = points.low(first);
-            if (boundary != Boundary.STRICTLY_AFTER) {
-                // The arc ends on the point, so the next one starts just after it; none does where the space ends
-                // there.
-                wraps = startHigh != last.high() || startLow != last.low();
-                startLow++;
-                startHigh += startLow == 0 ? 1 : 0;
-            } else if (startHigh == 0 && startLow == 0) {
-                continue; // the arc that ends before position 0 is the last one: the wrap gives it this owner
-            }
-            if (wraps) {
-                start(startHigh, startLow);
-            }
-        }
-        if (wraps) {
-            owners[cells - 1] = boundary == Boundary.AT_OR_AFTER_OR_LAST
-                    ? winner(points.startOfTie(points.count()), points.count())
-                    : winner(0, points.endOfTie(0));
+            starts.set(cells, points.position(first));
+            addCell(first, end);
         }
     }
 
-    /** A cell reaches from its point on. */
-    private void addCellsFromPoints() {
-        int count = points.count();
-        owners[0] = winner(points.startOfTie(count), count);
-        for (int first = 0, end; first < count; first = end) {
-            end = points.endOfTie(first);
-            ties += end - first - 1;
-            if (points.high(first) != 0 || points.low(first) != 0) {
-                start(points.high(first), points.low(first));
-            }
-            owners[cells - 1] = winner(first, end);
+    /** Gives the next cell to a point. The points after it, up to {@code end}, have lost against it. */
+    private void addCell(int winner, int end) {
+        for (int point = winner + 1; point < end; point++) {
+            losers.add(new Loser(cells, point));
         }
+        entries[cells++] = winner;
     }
 
-    private void start(long startHigh, long startLow) {
-        if (high != null) {
-            high[cells] = startHigh;
-        }
-        low[cells++] = startLow;
-    }
-
-    private int winner(int first, int end) {
-        return points.owner(points.winner(first, end, tie));
-    }
-
-    /** Writes the points that lost a tie behind the cells, and gives their number. */
-    private int addLosersUp() {
-        // The arc of the first point ends the space, and so comes last, where it ends just before position 0.
-        boolean firstIsLast = boundary == Boundary.STRICTLY_AFTER && points.high(0) == 0 && points.low(0) == 0;
-        int first = firstIsLast ? points.endOfTie(0) % points.count() : 0;
-        int losers = 0;
-        for (int place = 0, seen = 0; seen < points.count(); place++) {
-            int end = points.endOfTie(first);
-            seen += end - first;
-            boolean ownsTheRest = boundary == Boundary.AT_OR_AFTER_OR_LAST && seen == points.count();
-            losers = addLosers(first, end, ownsTheRest ? cells - 1 : place, losers);
-            first = end % points.count();
-        }
-        return losers;
-    }
-
-    /** The same where the walk goes down from the last cell, which is that of the last point. */
-    private int addLosersDown() {
-        int losers = 0;
-        int end = points.count();
-        for (int place = 0; end > 0; place++) {
-            int first = points.startOfTie(end);
-            losers = addLosers(first, end, place, losers);
-            end = first;
-        }
-        return losers;
-    }
-
-    /** Writes the losers of one tie, whose cell has that place in the walk; gives how many there are now. */
-    private int addLosers(int first, int end, int place, int before) {
-        int losers = before;
-        for (int loser = 1; loser < end - first; loser++) {
-            low[cells + losers] = place + 1L + losers;
-            owners[cells + losers++] = points.owner(points.inTie(first, end, tie, loser));
-        }
-        return losers;
+    private void addCell(NearestArcs.Cell cell) {
+        cell.losers().forEach(point -> losers.add(new Loser(cells, point)));
+        starts.set(cells, Position.of(cell.start()));
+        entries[cells++] = cell.point();
     }
 }

@@ -9,98 +9,96 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one normal form of every ring-like rule: sorted starts of arcs with their owners.
+ * A ring, compiled: the sorted starts of its cells, with their owners.
  *
- * <p>A cell is an arc cut at the end of the space: cell {@code c} holds the positions from {@code start(c)} to {@code
- * end(c)}, both inclusive; the first starts at 0 and the last ends with the space. So the arc that wraps makes two
- * cells, the last and the first. Walking the cells, up where a cell ends on its point and down where it starts on it,
- * and from each cell to the losers of the tie at its point, visits the points in the order of the ring. An owner is
- * found in O(1), a cell in O(log points) at most and in O(1) where points lie as hashes do; at most 35 bytes a point in
- * a narrow space, 43 in a wide one, and 8 a node. Immutable and safe for any thread.
+ * <p>The arc that wraps makes two cells, the last and the first. A walk meets the cells in the order of the ring. After
+ * each cell it meets the points that lost the tie there. Up to 2^64 positions, an index finds owners in O(1), with at
+ * most 35 bytes a point. A larger space is searched in O(log points). Immutable and safe for any thread.
  */
 public final class Arcs implements Spans, Steps {
 
-    private final Position last;
+    private final Space space;
     private final Members members;
-    private final Codes codes;
-    /**
-     * The cells, found by position; owners are codes. A point that lost a tie starts no cell, so there is room for it
-     * behind them, where its start is its step in the walk from the first cell walked; these points are in the order of
-     * the walk.
-     */
-    private final ArcIndex index;
 
+    /**
+     * The entries: first the cells, then the losers in the order of the walk. A loser has no start. In its place stands
+     * the step at which a walk around the whole ring meets it.
+     */
+    private final Positions starts;
+
+    private final int[] owners;
     private final int cells;
     private final int losers;
+
     /** Whether the walk goes from the last cell down, not from the first up. */
     private final boolean down;
 
-    Arcs(Members members, Codes codes, ArcIndex index, int losers, boolean down) {
-        this.last = index.space().last();
+    private final @Nullable ArcIndex index;
+
+    Arcs(Space space, Members members, Positions starts, int[] owners, int cells, int losers, boolean down) {
+        this.space = space;
         this.members = members;
-        this.codes = codes;
-        this.index = index;
-        this.cells = index.cells();
+        this.starts = starts;
+        this.owners = owners;
+        this.cells = cells;
         this.losers = losers;
         this.down = down;
-    }
-
-    /**
-     * Arcs from the starts and the owners' numbers.
-     *
-     * @param cells how many cells there are; those of the arrays behind them are points that lost a tie
-     * @param high the upper words of the starts; null in a narrow space
-     * @param low the lower words, with room for each point and the wrap, so that its size is predictable
-     */
-    static Arcs of(
-            Space space,
-            Members members,
-            int cells,
-            int losers,
-            boolean down,
-            long @Nullable [] high,
-            long[] low,
-            int[] owners) {
-        Codes codes = Codes.of(members);
-        ArcIndex index = ArcIndex.of(space, cells, high, low, owners, low.length - 1L, codes.bits());
-        return new Arcs(members, codes, index, losers, down);
+        index = space.isNarrow() ? new ArcIndex(space, cells, starts.leadingWords(), owners, members.count()) : null;
     }
 
     /** The whole space, owned by the only active node, or by none. */
     static Arcs whole(Space space, Members members) {
-        return of(space, members, 1, 0, false, space.isNarrow() ? null : new long[1], new long[1], new int[1]);
+        return new Arcs(space, members, new Positions(space, 1), new int[1], 1, 0, false);
     }
 
     /** The bytes that the arcs of so many points of so many nodes hold. */
     static Footprint footprint(Space space, long points, long nodes) {
-        Footprint index = ArcIndex.footprint(space, points, Codes.bits(nodes));
-        return new Footprint(points, index.bytes() + Codes.bytes(nodes));
+        long words = Footprint.array(points + 1, Long.BYTES);
+        long entries = words + Footprint.array(points + 1, Integer.BYTES);
+        return new Footprint(points, entries + (space.isNarrow() ? ArcIndex.bytes(points, nodes) : words));
     }
 
-    /** The bytes that these hold. */
-    Footprint footprint() {
-        return footprint(space(), index.points(), members.count());
+    /** The bytes that a point takes in a large ring, rounded up. */
+    static int bytesOfPoint(Space space) {
+        return Long.BYTES + Integer.BYTES + (space.isNarrow() ? ArcIndex.BYTES_OF_POINT : Long.BYTES);
     }
 
-    Members members() {
-        return members;
+    @Override
+    public Node ownerAt(long position) {
+        return index == null ? owner(cellAt(position)) : members.node(index.ownerAt(position));
     }
 
-    Codes codes() {
-        return codes;
+    @Override
+    public int cellAt(long position) {
+        return index == null ? cellAt(Position.of(position)) : index.cellAt(position);
     }
 
-    ArcIndex index() {
-        return index;
-    }
-
-    boolean goesDown() {
-        return down;
+    @Override
+    public int cellAt(Position position) {
+        if (index != null) {
+            return index.cellAt(position.low());
+        }
+        int from = 0;
+        int to = cells;
+        while (to - from > 1) {
+            int middle = (from + to) >>> 1;
+            if (start(middle).compareTo(position) <= 0) {
+                from = middle;
+            } else {
+                to = middle;
+            }
+        }
+        return from;
     }
 
     @Override
     public Space space() {
-        return index.space();
+        return space;
+    }
+
+    @Override
+    public List<Node> nodes() {
+        return members.active();
     }
 
     @Override
@@ -109,65 +107,31 @@ public final class Arcs implements Spans, Steps {
     }
 
     @Override
-    public Node ownerAt(long position) {
-        return codes.node(index.ownerAt(position));
-    }
-
-    @Override
-    public Node ownerAt(Position position) {
-        return codes.node(index.ownerAt(position.high(), position.low()));
-    }
-
-    @Override
-    public int cellAt(long position) {
-        return index.cellAt(position);
-    }
-
-    @Override
-    public int cellAt(Position position) {
-        return index.cellAt(position.high(), position.low());
+    public Position start(int cell) {
+        return starts.get(cell);
     }
 
     @Override
     public Node owner(int cell) {
-        return codes.node(index.owner(cell));
+        return members.node(owners[cell]);
     }
 
     @Override
     public int ownerNumber(int cell) {
-        return codes.number(index.owner(cell));
+        return owners[cell];
     }
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return members.list(this, cell, steps(), copies);
+        return members.list(this, cell, cells + losers + members.count(), copies);
     }
 
     @Override
     public int owners(int cell, Node[] into) {
-        return members.choose(this, cell, steps(), into);
+        return members.choose(this, cell, cells + losers + members.count(), into);
     }
 
-    /** All points, and after them the nodes, of which some may have no point. */
-    private int steps() {
-        return members.count() == 0 ? 0 : cells + losers + members.count();
-    }
-
-    @Override
-    public int numberAt(int cell, int step) {
-        int points = cells + losers;
-        if (step >= points) {
-            return step - points;
-        }
-        int from = inWalk(cell);
-        if (losers > 0) {
-            from += losersBelow(from + 1, 1);
-        }
-        int at = from + step < points ? from + step : from + step - points;
-        return losers == 0 ? ownerNumber(inWalk(at)) : ownerAtStep(at);
-    }
-
-    /** How many points own nothing, for another one lies at the same position and wins the tie. */
+    /** How many points own nothing, because another point at the same position wins the tie. */
     public int losers() {
         return losers;
     }
@@ -177,58 +141,37 @@ public final class Arcs implements Spans, Steps {
         return owner(cells + number);
     }
 
-    /** The place of a cell in the walk, and the cell of a place. */
-    int inWalk(int cell) {
+    /** Once around the ring, then every node in the order of ids, because a node may have no point. */
+    @Override
+    public int numberAt(int cell, int step) {
+        return step < cells + losers ? owners[entryAt(cell, step)] : step - cells - losers;
+    }
+
+    /** The entry that the walk from a cell meets at a step. */
+    int entryAt(int cell, int step) {
+        int place = mirroredIfDown(cell);
+        int at = place + losersBelow(place + 1, true) + step;
+        at -= at < cells + losers ? 0 : cells + losers;
+        int before = losersBelow(at, false);
+        return before < losers && starts.low(cells + before) == at ? cells + before : mirroredIfDown(at - before);
+    }
+
+    private int mirroredIfDown(int cell) {
         return down ? cells - 1 - cell : cell;
     }
 
-    /** The number of the node at a step of the walk from the first cell walked. */
-    private int ownerAtStep(int step) {
-        int before = losersBelow(step, 0);
-        boolean loser = before < losers && index.startLow(cells + before) == step;
-        return ownerNumber(loser ? cells + before : inWalk(step - before));
-    }
-
-    /** How many losers k have {@code step of k - slope * k} below {@code bound}; these ascend for slopes 0 and 1. */
-    private int losersBelow(int bound, int slope) {
+    /** How many losers have fewer than {@code bound} entries before them in the walk, or fewer cells. */
+    private int losersBelow(int bound, boolean countCellsOnly) {
         int from = 0;
         int to = losers;
         while (from < to) {
             int middle = (from + to) >>> 1;
-            if (index.startLow(cells + middle) - (long) slope * middle < bound) {
+            if (starts.low(cells + middle) - (countCellsOnly ? middle : 0) < bound) {
                 from = middle + 1;
             } else {
                 to = middle;
             }
         }
         return from;
-    }
-
-    @Override
-    public List<Node> nodes() {
-        return members.active();
-    }
-
-    @Override
-    public long startHigh(int cell) {
-        return index.startHigh(cell);
-    }
-
-    @Override
-    public long startLow(int cell) {
-        return index.startLow(cell);
-    }
-
-    @Override
-    public long endHigh(int cell) {
-        if (cell + 1 == cells) {
-            return last.high();
-        }
-        return index.startHigh(cell + 1) - (index.startLow(cell + 1) == 0 && !space().isNarrow() ? 1 : 0);
-    }
-
-    @Override
-    public long endLow(int cell) {
-        return cell + 1 == cells ? last.low() : index.startLow(cell + 1) - 1;
     }
 }

@@ -6,6 +6,7 @@ import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Points that each node names itself ({@link Node#points()}), in a space. */
 record GivenPoints(Space space) implements PointRule {
@@ -13,11 +14,6 @@ record GivenPoints(Space space) implements PointRule {
     @Override
     public String canonical() {
         return "points=given";
-    }
-
-    @Override
-    public boolean isLocal() {
-        return true;
     }
 
     @Override
@@ -29,14 +25,8 @@ record GivenPoints(Space space) implements PointRule {
             }
 
             @Override
-            public void write(Node node, int count, long[] high, long[] low, int first) {
-                int slot = first;
-                for (Position point : node.points()) {
-                    if (high.length > 0) {
-                        high[slot] = point.high();
-                    }
-                    low[slot++] = point.low();
-                }
+            public void make(Node node, int count, Consumer<Position> into) {
+                node.points().forEach(into);
             }
 
             @Override

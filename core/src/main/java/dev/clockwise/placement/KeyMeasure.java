@@ -45,35 +45,26 @@ public final class KeyMeasure {
         return heavier;
     }
 
-    /** An empty sum of spans. */
+    /** An empty sum of arcs. */
     public Tally tally() {
         return new Tally();
     }
 
-    /** A sum of disjoint spans of positions, exact. Not safe for several threads. */
+    /** A sum of disjoint arcs of positions, exact. Not safe for several threads. */
     public final class Tally {
-        /*
-         * A span of the whole space may hold 2^64 or 2^128 positions, one more than two words can count. So this adds
-         * up the length of each span less one, and counts the spans.
-         */
         private final Sum all = new Sum();
         private final Sum below = new Sum();
         private BigInteger counted = BigInteger.ZERO;
         private BigInteger countedBelow = BigInteger.ZERO;
 
-        /** Adds the positions from {@code from} to {@code to}, both inclusive, in two words each. */
-        public void add(long fromHigh, long fromLow, long toHigh, long toLow) {
-            all.add(fromHigh, fromLow, toHigh, toLow);
+        /** Adds the positions from {@code from} to {@code to}, both inclusive. */
+        public void add(Position from, Position to) {
+            all.add(from, to);
             if (heavier.signum() != 0) {
-                addBelow(new Position(fromHigh, fromLow), new Position(toHigh, toLow));
-            }
-        }
-
-        private void addBelow(Position from, Position to) {
-            Position end = Position.of(heavier.subtract(BigInteger.ONE));
-            if (from.compareTo(end) <= 0) {
-                Position last = to.compareTo(end) <= 0 ? to : end;
-                below.add(from.high(), from.low(), last.high(), last.low());
+                Position last = Position.of(heavier).previous();
+                if (from.compareTo(last) <= 0) {
+                    below.add(from, to.compareTo(last) <= 0 ? to : last);
+                }
             }
         }
 
@@ -89,23 +80,18 @@ public final class KeyMeasure {
         }
     }
 
-    /** The sum of {@code to - from} over spans, in 128 bits, and the number of spans. */
+    /** The whole space may have 2^128 positions, too many for a position. So one of each arc is counted apart. */
     private static final class Sum {
-        private long high;
-        private long low;
-        private long spans;
+        private Position lengths = Position.of(0);
+        private long arcs;
 
-        void add(long fromHigh, long fromLow, long toHigh, long toLow) {
-            long differenceLow = toLow - fromLow;
-            long borrow = Long.compareUnsigned(toLow, fromLow) < 0 ? 1 : 0;
-            low += differenceLow;
-            long carry = Long.compareUnsigned(low, differenceLow) < 0 ? 1 : 0;
-            high += toHigh - fromHigh - borrow + carry;
-            spans++;
+        void add(Position from, Position to) {
+            lengths = lengths.plus(to.minus(from));
+            arcs++;
         }
 
         BigInteger total() {
-            return new Position(high, low).toBigInteger().add(BigInteger.valueOf(spans));
+            return lengths.toBigInteger().add(BigInteger.valueOf(arcs));
         }
     }
 }

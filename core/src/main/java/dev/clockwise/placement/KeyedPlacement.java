@@ -53,7 +53,7 @@ record KeyedPlacement(Topology topology, PositionHash keyHash, RankedOdds owners
                 null,
                 null,
                 "the node whose name, hashed with the whole key, ranks first",
-                RankedRule.RankWalk.steps(list),
+                Walk.steps(ownership.places(0, key), list),
                 list);
     }
 

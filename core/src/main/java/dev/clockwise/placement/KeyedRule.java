@@ -1,7 +1,6 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
-import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
@@ -41,11 +40,7 @@ public record KeyedRule(PositionHash scoreHash, Ranking ranking) implements Plac
 
     @Override
     public Footprint footprint(Topology topology) {
-        List<Node> listed = Listing.active(topology);
-        listed.forEach(ranking::weight);
-        Ranking.Ranker unused = ranking.ranker(listed); // refuses what cannot be ranked
-        long active = Members.activeIn(topology);
-        return new Footprint(active, Footprint.array(active, Long.BYTES));
+        return new RankedRule(scoreHash, ranking).footprint(topology);
     }
 
     @Override

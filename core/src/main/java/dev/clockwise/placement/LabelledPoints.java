@@ -1,6 +1,7 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
@@ -8,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Points made from labels: the label of a node's {@code i}th point is hashed, and one digest gives one point or
@@ -59,11 +61,6 @@ record LabelledPoints(PositionHash hash, int perLabel, LabelTemplate label, int 
     }
 
     @Override
-    public boolean isLocal() {
-        return !count.isShare() && !label.isPlaced();
-    }
-
-    @Override
     public Maker maker(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
         BigDecimal total = active.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
@@ -99,7 +96,7 @@ record LabelledPoints(PositionHash hash, int perLabel, LabelTemplate label, int 
         }
 
         @Override
-        public void write(Node node, int points, long[] high, long[] low, int first) {
+        public void make(Node node, int points, Consumer<Position> into) {
             LabelWriter writer = speller.writer(node, LABELS_AHEAD);
             int labels = (points + perLabel - 1) / perLabel;
             int[] lengths = new int[LABELS_AHEAD];
@@ -112,7 +109,7 @@ record LabelledPoints(PositionHash hash, int perLabel, LabelTemplate label, int 
                     int done = i * perLabel;
                     int cuts = Math.min(perLabel, points - done);
                     int start = writer.start(i - from);
-                    hash.positions(writer.bytes(), start, lengths[i - from], cuts, high, low, first + done);
+                    hash.positions(writer.bytes(), start, lengths[i - from], cuts, into);
                 }
             }
         }

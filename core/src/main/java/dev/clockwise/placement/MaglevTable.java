@@ -29,7 +29,7 @@ final class MaglevTable {
             String id = nodes.get(node).id();
             offsets[node] = offset(id, entries);
             skips[node] = skip(id, entries);
-            weights[node] = Scores.scaledWeight(nodes.get(node));
+            weights[node] = nodes.get(node).scaledWeight();
         }
         return populate(offsets, skips, weights, entries);
     }

@@ -57,6 +57,13 @@ final class Members {
         return Arrays.asList(nodes).subList(0, count());
     }
 
+    /** The numbers of some of the active nodes. */
+    int[] numbers(List<Node> some) {
+        Map<String, Integer> numbers = new HashMap<>();
+        active().forEach(node -> numbers.put(node.id(), numbers.size()));
+        return some.stream().mapToInt(node -> numbers.getOrDefault(node.id(), 0)).toArray();
+    }
+
     /** The preference list of so many copies that a walk gives; see {@link #choose}. */
     PreferenceList list(Steps walk, int cell, int steps, int copies) {
         if (copies < 0) {

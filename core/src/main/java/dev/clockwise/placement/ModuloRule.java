@@ -45,7 +45,7 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
     public Placement place(Topology topology) {
         Members members = new Members(topology);
         ResidueRuns residues = new ResidueRuns(keyHash.space(), members, firstResidues(members.active()));
-        return new PositionPlacement(topology, keyHash, residues, footprint(topology), new ModuloWalk(residues));
+        return new PositionPlacement(topology, keyHash, residues, footprint(topology), Walk.ofModulo(residues));
     }
 
     /**

@@ -1,6 +1,8 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
+import dev.clockwise.PreferenceList;
 import dev.clockwise.Share;
 import java.util.List;
 
@@ -15,14 +17,13 @@ public sealed interface Odds extends Ownership permits RendezvousOdds, RankedOdd
     /** The share that theory gives each of {@link #nodes()}, in their order; they sum to 1 where there are any. */
     List<Share> shares();
 
-    /**
-     * The number of the owner of a position in a narrow space among {@link #nodes()}, or their number where there are
-     * none.
-     */
-    int ownerNumberAt(long position);
+    @Override
+    default Node ownerAt(Position position) {
+        return ownerAt(position.low());
+    }
 
-    /** The node of a number. */
-    default Node node(int number) {
-        return number == nodes().size() ? Node.NONE : nodes().get(number);
+    @Override
+    default PreferenceList ownersAt(Position position, int copies) {
+        return ownersAt(position.low(), copies);
     }
 }

@@ -55,14 +55,4 @@ public sealed interface Partition extends Ownership permits Spans, Residues {
     default PreferenceList ownersAt(Position position, int copies) {
         return owners(cellAt(position), copies);
     }
-
-    @Override
-    default int ownersAt(long position, Node[] into) {
-        return owners(cellAt(position), into);
-    }
-
-    @Override
-    default int ownersAt(Position position, Node[] into) {
-        return owners(cellAt(position), into);
-    }
 }

@@ -1,222 +1,160 @@
 package dev.clockwise.placement;
 
+import dev.clockwise.Node;
 import dev.clockwise.Position;
-import org.jspecify.annotations.Nullable;
+import dev.clockwise.Topology;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 
 /**
- * The points of a ring while it is built: position, owner's number, number among the owner's points. Filled in the
- * order of ids, then sorted by position; points at one position stay in the order of ids, so that ties are decided by
- * it.
- *
- * <p>Not safe for several threads.
+ * The points of a ring, sorted by position. A point is known by its rank in that order. Points at one position form a
+ * tie, and the winner comes first.
  */
 final class Points {
 
     private static final int DIGIT_BITS = 11;
     private static final int DIGITS = 1 << DIGIT_BITS;
 
-    /** So many bits more than number the points make it unlikely that two points share all. */
-    private static final int SPARE_BITS = 2;
+    /** So many upper bits tell nearly all hashes of a ring apart. */
+    private static final int SORTED_BITS = 2 * DIGIT_BITS;
 
-    /** So many moves a point in the sort by insertion, and it is given up. */
-    private static final int MOST_MOVES = 4;
+    private final Members members;
+    private final PointRule.Maker maker;
 
-    /** The words of positions, by slot, and once sorted by rank. */
-    private long @Nullable [] high;
+    /** Positions and owners in the order in which the points were made: node after node. */
+    private final Positions positions;
 
-    private long[] low;
     private final int[] owners;
-    private final int[] indexes;
-    /** The slot of each rank. */
-    private int[] order;
 
-    private int count;
+    /** Where the points of each node begin in these arrays. */
+    private final int[] firsts;
 
-    Points(int capacity, boolean narrow) {
-        high = narrow ? null : new long[capacity];
-        low = new long[capacity];
-        owners = new int[capacity];
-        indexes = new int[capacity];
-        order = new int[capacity];
-    }
+    /** Where the point of each rank is in these arrays. */
+    private final int[] order;
 
-    /** Adds {@code length} points of one owner, whose positions are still to be written. */
-    int reserve(int owner, int length) {
-        int first = count;
-        for (int i = 0; i < length; i++) {
-            owners[count] = owner;
-            indexes[count] = i;
-            order[count] = count;
-            count++;
+    private int made;
+
+    /** Makes and sorts the points. O(points) where they lie as hashes do. */
+    Points(RingRule rule, Topology topology, Members members) {
+        this.members = members;
+        maker = rule.pointRule().maker(topology);
+        int count = rule.countPoints(maker, members.active());
+        positions = new Positions(rule.keyHash().space(), count);
+        owners = new int[count];
+        firsts = new int[members.count()];
+        for (int number : members.numbers(inOrderOfTies(rule.tie(), topology))) {
+            Node node = members.node(number);
+            firsts[number] = made;
+            maker.make(node, (int) maker.count(node), position -> positions.set(made++, position));
+            Arrays.fill(owners, firsts[number], made, number);
         }
-        return first;
+        order = new int[count];
+        sort(rule.tie());
     }
 
-    /** Upper words by slot; an empty array where the space is narrow. */
-    long[] highWords() {
-        return high == null ? new long[0] : high;
-    }
-
-    /** Lower words by slot. */
-    long[] lowWords() {
-        return low;
+    private List<Node> inOrderOfTies(Tie tie, Topology topology) {
+        List<Node> nodes = new ArrayList<>(tie.isListed() ? Listing.active(topology) : members.active());
+        if (tie == Tie.BY_POSITION) {
+            nodes.sort(Comparator.comparing(node -> maker.name(node, 0)));
+        }
+        return nodes;
     }
 
     int count() {
-        return count;
+        return order.length;
     }
 
-    long high(int rank) {
-        return high == null ? 0 : high[rank];
+    Position position(int rank) {
+        return positions.get(order[rank]);
     }
 
-    long low(int rank) {
-        return low[rank];
-    }
-
+    /** The number of the node that has a point. */
     int owner(int rank) {
         return owners[order[rank]];
     }
 
-    /** The number of a point among its owner's. */
+    /** The name of a point, for people. */
+    String name(int rank) {
+        return maker.name(members.node(owner(rank)), index(rank));
+    }
+
+    /** The number of a point among those of its node. */
     int index(int rank) {
-        return indexes[order[rank]];
+        return order[rank] - firsts[owner(rank)];
     }
 
-    Position position(int rank) {
-        return new Position(high(rank), low(rank));
-    }
-
-    /** The rank after the last point that lies where the point of rank {@code first} does. */
-    int endOfTie(int first) {
-        int end = first + 1;
-        while (end < count && low(end) == low(first) && high(end) == high(first)) {
+    /** The rank after the last point at the position of this one. */
+    int endOfTie(int rank) {
+        int end = rank + 1;
+        while (end < order.length && positions.areEqual(order[end], order[rank])) {
             end++;
         }
         return end;
     }
 
-    /** The rank of the first point that lies where the point of rank {@code end - 1} does. */
-    int startOfTie(int end) {
-        int first = end - 1;
-        while (first > 0 && low(first - 1) == low(end - 1) && high(first - 1) == high(end - 1)) {
+    /** The rank of the point that wins at the position of this one. */
+    int winner(int rank) {
+        int first = rank;
+        while (first > 0 && positions.areEqual(order[first - 1], order[rank])) {
             first--;
         }
         return first;
     }
 
-    /** Which of the points of ranks {@code first} to {@code end - 1}, all at one position, owns it. */
-    int winner(int first, int end, Tie tie) {
-        return inTie(first, end, tie, 0);
-    }
-
-    /** Which of them is in {@code place}, where 0 owns the point, 1 owns it when that one leaves, and so on. */
-    int inTie(int first, int end, Tie tie, int place) {
-        return end - first == 1 ? first : first + tie.numberInTie(position(first), end - first, place);
-    }
-
-    /**
-     * Sorts by position, keeping the order of equals: O(points).
-     *
-     * <p>Hashes lie evenly, so that so many upper bits as number the points tell nearly all apart: a radix sort by
-     * these, least significant digit first, leaves few neighbours to be put right by insertion. Where these are many,
-     * the points do not lie as hashes do, and all digits are sorted by.
-     */
-    void sort() {
-        if (high != null) {
-            sortByDigits(0);
-            return;
-        }
+    /** A radix sort by the upper bits. Then the few points that share these bits are compared. */
+    private void sort(Tie tie) {
+        long[] words = positions.leadingWords();
         long used = 0;
-        for (int i = 0; i < count; i++) {
-            used |= low[i];
+        for (long word : words) {
+            used |= word;
         }
-        int bits = Long.SIZE - Long.numberOfLeadingZeros(used);
-        int digits = (Integer.SIZE - Integer.numberOfLeadingZeros(count) + SPARE_BITS + DIGIT_BITS - 1) / DIGIT_BITS;
-        int shift = Math.max(0, bits - digits * DIGIT_BITS);
-        sortByDigits(shift);
-        if (shift > 0 && !insert()) {
-            sortByDigits(0);
+        int zeros = Long.numberOfLeadingZeros(used);
+        long[] keys = new long[words.length];
+        for (int i = 0; i < keys.length; i++) {
+            keys[i] = (words[i] << zeros >>> (Long.SIZE - SORTED_BITS) << Integer.SIZE) | i;
         }
-    }
-
-    /** A radix sort by the bits from {@code from} on of the lower words, and all of the upper ones. */
-    private void sortByDigits(int from) {
-        long[] otherLow = new long[low.length];
-        long @Nullable [] otherHigh = high == null ? null : new long[low.length];
-        int[] otherOrder = new int[order.length];
-        for (int word = 0; word < (high == null ? 1 : 2); word++) {
-            for (int shift = word == 0 ? from : 0; shift < Long.SIZE; shift += DIGIT_BITS) {
-                int[] places = places(word == 0 || high == null ? low : high, shift);
-                if (places.length > 0) {
-                    long[] sortedLow = otherLow;
-                    long @Nullable [] sortedHigh = otherHigh;
-                    int[] sortedOrder = otherOrder;
-                    move(word == 0 || high == null ? low : high, shift, places, sortedLow, sortedHigh, sortedOrder);
-                    otherLow = low;
-                    otherHigh = high;
-                    otherOrder = order;
-                    low = sortedLow;
-                    high = sortedHigh;
-                    order = sortedOrder;
+        long[] spare = new long[keys.length];
+        sortByDigit(keys, spare, Integer.SIZE);
+        sortByDigit(spare, keys, Integer.SIZE + DIGIT_BITS);
+        Arrays.setAll(order, rank -> (int) keys[rank]);
+        int from = 0;
+        for (int to = 1; to <= keys.length; to++) {
+            if (to == keys.length || (keys[to] ^ keys[from]) >>> Integer.SIZE != 0) {
+                if (to - from > 1) {
+                    sortByComparing(from, to, tie);
                 }
+                from = to;
             }
         }
     }
 
-    /** Where the points of each digit begin; empty where all have the same digit. */
-    private int[] places(long[] keys, int shift) {
+    private static void sortByDigit(long[] keys, long[] into, int shift) {
         int[] places = new int[DIGITS + 1];
-        for (int i = 0; i < count; i++) {
-            places[digit(keys[i], shift) + 1]++;
-        }
-        if (count == 0 || places[digit(keys[0], shift) + 1] == count) {
-            return new int[0];
+        for (long key : keys) {
+            places[((int) (key >>> shift) & (DIGITS - 1)) + 1]++;
         }
         for (int digit = 0; digit < DIGITS; digit++) {
             places[digit + 1] += places[digit];
         }
-        return places;
-    }
-
-    private void move(long[] keys, int shift, int[] places, long[] toLow, long @Nullable [] toHigh, int[] toOrder) {
-        long[] fromLow = low;
-        long[] fromHigh = high;
-        int[] fromOrder = order;
-        for (int i = 0; i < count; i++) {
-            int to = places[digit(keys[i], shift)]++;
-            toLow[to] = fromLow[i];
-            toOrder[to] = fromOrder[i];
-            if (fromHigh != null && toHigh != null) {
-                toHigh[to] = fromHigh[i];
-            }
+        for (long key : keys) {
+            into[places[(int) (key >>> shift) & (DIGITS - 1)]++] = key;
         }
     }
 
-    private static int digit(long word, int shift) {
-        return (int) (word >>> shift) & (DIGITS - 1);
-    }
-
-    /** Sorts a narrow ring that is nearly sorted; false where it is not. */
-    private boolean insert() {
-        long budget = (long) MOST_MOVES * count;
-        for (int i = 1; i < count; i++) {
-            long position = low[i];
-            if (Long.compareUnsigned(low[i - 1], position) <= 0) {
-                continue;
-            }
-            int point = order[i];
-            int to = i;
-            for (; to > 0 && Long.compareUnsigned(low[to - 1], position) > 0 && budget > 0; to--, budget--) {
-                low[to] = low[to - 1];
-                order[to] = order[to - 1];
-            }
-            low[to] = position;
-            order[to] = point;
-            if (budget == 0) {
-                return false;
+    private void sortByComparing(int from, int to, Tie tie) {
+        Integer[] sorted = new Integer[to - from];
+        Arrays.setAll(sorted, i -> order[from + i]);
+        Arrays.sort(sorted, Comparator.comparing(positions::get));
+        for (int rank = from; rank < to; rank++) {
+            order[rank] = sorted[rank - from];
+        }
+        for (int first = from, end; first < to; first = end) {
+            end = endOfTie(first);
+            for (int rank = first; rank < end; rank++) {
+                order[rank] = sorted[first - from + tie.numberInTie(position(first), end - first, rank - first)];
             }
         }
-        return true;
     }
 }

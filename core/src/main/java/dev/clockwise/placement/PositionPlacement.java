@@ -19,16 +19,28 @@ final class PositionPlacement implements Placement {
     private final Ownership ownership;
     private final Footprint footprint;
     private final Walk walk;
+    private final @Nullable KeptLists lists;
+
+    /** The ownership once more, where it has cells. */
+    private final @Nullable Partition partition;
+
     private final boolean narrow;
     /** The size of a narrow space; 0 stands for 2^64. */
     private final long modulus;
 
     PositionPlacement(Topology topology, PositionHash keyHash, Ownership ownership, Footprint footprint, Walk walk) {
+        this(topology, keyHash, ownership, footprint, walk, null);
+    }
+
+    private PositionPlacement(
+            Topology topology, PositionHash keyHash, Ownership ownership, Footprint footprint, Walk walk, @Nullable KeptLists lists) {
         this.topology = topology;
         this.keyHash = keyHash;
         this.ownership = ownership;
         this.footprint = footprint;
         this.walk = walk;
+        this.lists = lists;
+        this.partition = ownership instanceof Partition cells ? cells : null;
         Space space = keyHash.space();
         this.narrow = space.isNarrow();
         this.modulus = narrow ? space.size().longValue() : 0;
@@ -51,7 +63,7 @@ final class PositionPlacement implements Placement {
 
     @Override
     public Footprint footprint() {
-        return footprint;
+        return lists == null ? footprint : new Footprint(footprint.points(), footprint.bytes() + lists.bytes());
     }
 
     @Override
@@ -85,14 +97,38 @@ final class PositionPlacement implements Placement {
 
     @Override
     public int owners(byte[] bytes, int offset, int length, Node[] into) {
-        return narrow
-                ? ownership.ownersAt(keyHash.narrow(bytes, offset, length), into)
-                : ownership.ownersAt(keyHash.position(bytes, offset, length), into);
+        if (partition == null) {
+            return Placement.super.owners(bytes, offset, length, into);
+        }
+        int cell = narrow
+                ? partition.cellAt(keyHash.narrow(bytes, offset, length))
+                : partition.cellAt(keyHash.position(bytes, offset, length));
+        return listOf(partition, cell, into);
     }
 
     @Override
     public int ownersAt(long position, Node[] into) {
-        return ownership.ownersAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus), into);
+        if (partition == null) {
+            return Placement.super.ownersAt(position, into);
+        }
+        return listOf(partition, partition.cellAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus)), into);
+    }
+
+    private int listOf(Partition cells, int cell, Node[] into) {
+        return lists != null && lists.copies() == into.length ? lists.read(cell, into) : cells.owners(cell, into);
+    }
+
+    @Override
+    public Placement withLists(int copies) {
+        return partition == null
+                ? Placement.super.withLists(copies)
+                : new PositionPlacement(topology, keyHash, ownership, footprint, walk, new KeptLists(partition, copies));
+    }
+
+    @Override
+    public Placement next(Topology changed) {
+        Placement next = Placement.super.next(changed);
+        return lists == null ? next : next.withLists(lists.copies());
     }
 
     @Override
@@ -108,7 +144,7 @@ final class PositionPlacement implements Placement {
     private Explanation explain(byte @Nullable [] key, byte @Nullable [] digest, Position position, int copies) {
         PreferenceList list = ownersAt(position, copies);
         return new Explanation(
-                topology, keyHash, key, digest, position, walk.words(), walk.steps(topology, position, list), list);
+                topology, keyHash, key, digest, position, walk.words(), walk.steps(position, list), list);
     }
 
     private Position inSpace(Position position) {
@@ -118,6 +154,6 @@ final class PositionPlacement implements Placement {
 
     @Override
     public String toString() {
-        return topology.toString();
+        return topology + (lists == null ? "" : ", lists of " + lists.copies() + " kept");
     }
 }

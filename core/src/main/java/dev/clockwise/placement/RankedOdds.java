@@ -1,15 +1,14 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Node;
-import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import java.math.BigInteger;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +38,7 @@ public final class RankedOdds implements Odds {
         this.ranking = ranking;
         this.listed = listed;
         this.ranker = listed.size() < 2 ? null : ranking.ranker(listed);
-        Map<Node, Integer> byId = new HashMap<>();
-        members.active().forEach(node -> byId.put(node, byId.size()));
-        numbers = listed.stream().mapToInt(node -> byId.getOrDefault(node, 0)).toArray();
+        numbers = members.numbers(listed);
         weights = members.active().stream()
                 .map(node -> ranking.weight(node)
                         .movePointRight(Node.MAX_WEIGHT_DECIMALS)
@@ -70,7 +67,7 @@ public final class RankedOdds implements Odds {
     }
 
     /** The numbers of the nodes for a key, in the order of ids, best first; none where no node is active. */
-    int[] rank(long position, byte[] key, int offset, int length, int count) {
+    private int[] rank(long position, byte[] key, int offset, int length, int count) {
         if (ranker == null) {
             return numbers;
         }
@@ -85,6 +82,12 @@ public final class RankedOdds implements Odds {
         int count = members.count();
         int[] ranked = rank(position, key, offset, length, copies == 0 ? 0 : count);
         return members.list((cell, step) -> ranked[step], 0, ranked.length, copies);
+    }
+
+    /** The ranking, for an explanation. */
+    Stream<Walk.Place> places(long position, byte[] key) {
+        int[] ranked = rank(position, key, 0, key.length, members.count());
+        return IntStream.range(0, ranked.length).mapToObj(i -> new Walk.Place(members.node(ranked[i]), "rank " + (i + 1)));
     }
 
     /** The owner of the key that is a range of bytes, where the whole key decides. */
@@ -121,29 +124,14 @@ public final class RankedOdds implements Odds {
     }
 
     @Override
-    public int ownerNumberAt(long position) {
-        requirePositions();
-        return ranker == null ? 0 : numbers[ranker.first(position)];
-    }
-
-    @Override
     public Node ownerAt(long position) {
-        return members.node(ownerNumberAt(position));
-    }
-
-    @Override
-    public Node ownerAt(Position position) {
-        return ownerAt(position.low());
+        requirePositions();
+        return members.node(ranker == null ? 0 : numbers[ranker.first(position)]);
     }
 
     @Override
     public PreferenceList ownersAt(long position, int copies) {
         requirePositions();
         return list(position, NO_KEY, 0, 0, copies);
-    }
-
-    @Override
-    public PreferenceList ownersAt(Position position, int copies) {
-        return ownersAt(position.low(), copies);
     }
 }

@@ -1,15 +1,11 @@
 package dev.clockwise.placement;
 
-import dev.clockwise.Explanation.Step;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
-import dev.clockwise.Position;
-import dev.clockwise.PreferenceList;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -52,31 +48,8 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
     public Placement place(Topology topology) {
         Members members = new Members(topology);
         RankedOdds odds = new RankedOdds(keyHash.space(), members, Listing.active(topology), ranking, false);
-        return new PositionPlacement(
-                topology, keyHash, odds, footprint(topology), new RankWalk("the node that ranks first for it"));
-    }
-
-    /**
-     * The walk down the ranking.
-     *
-     * @param words how the first is found
-     */
-    record RankWalk(String words) implements Walk {
-
-        @Override
-        public List<Step> steps(Topology topology, Position position, PreferenceList list) {
-            return steps(list);
-        }
-
-        /** The nodes of a list, which is the ranking as far as zones allow. */
-        static List<Step> steps(PreferenceList list) {
-            Verdicts verdicts = new Verdicts(list);
-            List<Step> steps = new ArrayList<>();
-            for (Node node : list) {
-                steps.add(new Step(null, node, "rank " + (steps.size() + 1), verdicts.of(node), List.of()));
-            }
-            return steps;
-        }
+        Walk walk = new Walk("the node that ranks first for it", position -> odds.places(position.low(), new byte[0]));
+        return new PositionPlacement(topology, keyHash, odds, footprint(topology), walk);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Node;
-import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
@@ -59,27 +58,12 @@ public final class RendezvousOdds implements Odds {
     }
 
     @Override
-    public int ownerNumberAt(long position) {
-        return scores.first(position);
-    }
-
-    @Override
     public Node ownerAt(long position) {
         return members.node(scores.first(position));
     }
 
     @Override
-    public Node ownerAt(Position position) {
-        return ownerAt(position.low());
-    }
-
-    @Override
     public PreferenceList ownersAt(long position, int copies) {
         return scores.list(position, copies);
-    }
-
-    @Override
-    public PreferenceList ownersAt(Position position, int copies) {
-        return ownersAt(position.low(), copies);
     }
 }

@@ -60,7 +60,8 @@ public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
     public Placement place(Topology topology) {
         Members members = new Members(topology);
         RendezvousOdds odds = new RendezvousOdds(keyHash.space(), members);
-        return new PositionPlacement(topology, keyHash, odds, footprint(topology), new RendezvousWalk(members));
+        Walk walk = new Walk("the node of the best draw for it", position -> Walk.draws(members, position.low(), ""));
+        return new PositionPlacement(topology, keyHash, odds, footprint(topology), walk);
     }
 
     @Override

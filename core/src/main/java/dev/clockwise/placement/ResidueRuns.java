@@ -1,10 +1,8 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Node;
-import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 
@@ -15,7 +13,7 @@ import java.util.List;
  * <p>The preference list of a cell goes on in the order of ids. Lookup O(log nodes), 8 bytes a node. Immutable and safe
  * for any thread.
  */
-public final class ResidueRuns implements Residues, Steps {
+public final class ResidueRuns implements Residues {
 
     private final Space space;
     private final Members members;
@@ -58,19 +56,7 @@ public final class ResidueRuns implements Residues, Steps {
 
     @Override
     public int cellAt(long position) {
-        return cellOfResidue(Long.remainderUnsigned(position, modulus));
-    }
-
-    @Override
-    public int cellAt(Position position) {
-        if (position.high() == 0) {
-            return cellAt(position.low());
-        }
-        return cellOfResidue(
-                position.toBigInteger().mod(BigInteger.valueOf(modulus)).longValue());
-    }
-
-    private int cellOfResidue(long residue) {
+        long residue = Long.remainderUnsigned(position, modulus);
         if (modulus == members.count()) {
             return (int) residue;
         }

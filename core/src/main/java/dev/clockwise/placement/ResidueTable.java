@@ -2,10 +2,8 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
-import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
-import java.math.BigInteger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the last of its nodes, which is O(table) where one of them owns few residues or none. 2 bytes a residue, 3 where
  * there are more than 65,536 nodes. Immutable and safe for any thread.
  */
-public final class ResidueTable implements Residues, Steps {
+public final class ResidueTable implements Residues {
 
     /** The most nodes that the low halves of their numbers tell apart. */
     private static final int MAX_LOW = 1 << Character.SIZE;
@@ -74,13 +72,6 @@ public final class ResidueTable implements Residues, Steps {
     @Override
     public int cellAt(long position) {
         return (int) Long.remainderUnsigned(position, modulus);
-    }
-
-    @Override
-    public int cellAt(Position position) {
-        return position.high() == 0
-                ? cellAt(position.low())
-                : position.toBigInteger().mod(BigInteger.valueOf(modulus)).intValue();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.clockwise.placement;
 
+import dev.clockwise.Position;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,13 +12,18 @@ import java.util.List;
  *
  * <p>Immutable and safe for any thread.
  */
-public sealed interface Residues extends Partition permits ResidueRuns, ResidueTable {
+public sealed interface Residues extends Partition, Steps permits ResidueRuns, ResidueTable {
 
     /** How many residues there are, at least one. */
     long modulus();
 
     /** The first residue of a cell; of the cell after the last, the number of residues. */
     long first(int cell);
+
+    @Override
+    default int cellAt(Position position) {
+        return cellAt(position.remainder(modulus()));
+    }
 
     /** How many positions below {@code end} each owner has, by its {@linkplain #ownerNumber number}. O(cells). */
     default List<BigInteger> countsBelow(BigInteger end) {

@@ -8,6 +8,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -261,8 +262,9 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         if (attributes().contains(Listing.ORDER)) {
             Listing.requireDistinct(topology);
         }
-        long total = new RingPoints(this, topology).count();
-        long active = Members.activeIn(topology);
+        List<Node> nodes = topology.nodes().stream().filter(Node::isActive).toList();
+        int total = countPoints(pointRule.maker(topology), nodes);
+        int active = nodes.size();
         if (active < 2) {
             return Arcs.footprint(keyHash.space(), 0, active);
         }
@@ -274,15 +276,29 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return Arcs.footprint(keyHash.space(), total, active);
     }
 
+    /** How many points the active nodes have together. Refuses more than the cap. */
+    int countPoints(PointRule.Maker maker, List<Node> active) {
+        BigInteger total = BigInteger.ZERO;
+        for (Node node : active) {
+            total = total.add(BigInteger.valueOf(maker.count(node)));
+        }
+        if (total.compareTo(BigInteger.valueOf(maxPoints)) > 0) {
+            BigInteger bytes = total.multiply(BigInteger.valueOf(Arcs.bytesOfPoint(keyHash.space())));
+            throw new IllegalArgumentException("a ring has at most " + maxPoints + " points (" + total
+                    + " were asked for, about " + bytes
+                    + " bytes): lower points or weights, or raise maxPoints; nothing was built");
+        }
+        return total.intValue();
+    }
+
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
         Members members = new Members(topology);
         Arcs arcs = members.count() < 2
                 ? Arcs.whole(keyHash.space(), members)
-                : new ArcCompiler(keyHash.space(), members, new RingPoints(this, topology).sorted(), boundary, tie)
-                        .compile();
-        return new PositionPlacement(topology, keyHash, arcs, footprint, new RingWalk(this));
+                : new ArcCompiler(this, new Points(this, topology, members)).compile(members);
+        return new PositionPlacement(topology, keyHash, arcs, footprint, Walk.ofRing(this, topology, members));
     }
 
     @Override

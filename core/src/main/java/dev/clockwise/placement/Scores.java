@@ -45,19 +45,9 @@ final class Scores {
         alike = same;
     }
 
-    /** The weight of a node in units of 10^-9, at most 10^18. */
-    static long scaledWeight(Node node) {
-        return node.weight().movePointRight(Node.MAX_WEIGHT_DECIMALS).longValueExact();
-    }
-
     /** The bytes that scores over so many nodes hold, in two arrays. */
     static long bytes(long nodes) {
         return 2 * Footprint.array(nodes, Long.BYTES);
-    }
-
-    /** Whether all weights are alike, so that no logarithm is taken. */
-    boolean alike() {
-        return alike;
     }
 
     /** The weight of a node, in units of 10^-9. */

@@ -4,11 +4,14 @@ import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
+import dev.clockwise.Position;
+import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,17 +28,19 @@ import java.util.Optional;
  * <p>Lookup O(1); 2 bytes a slot and 16 a node, and about 40 bytes a slot in the nodes; built in O(slots + unclaimed
  * slots × nodes). Immutable and safe for any thread. The slots of Redis Cluster are specified in its <a
  * href="https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/">cluster specification</a>.
+ *
+ * @param keyHash how a key becomes a slot
  */
-public final class SlotTableRule implements PlacementRule {
+public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
 
     /** The greatest number of slots. */
     public static final int MAX_SLOTS = 1 << 20;
 
+    /** In place of the number of a node: no node claims the slot. */
+    private static final char NOBODY = Slots.MAX_NODES;
+
     /** The 16,384 slots of Redis Cluster: CRC-16 of the part of the key in braces, or of the whole key. */
     public static final SlotTableRule REDIS_CLUSTER = new SlotTableRule(PositionHash.REDIS_CLUSTER);
-
-    private final PositionHash keyHash;
-    private final int slots;
 
     /**
      * The table with a slot for each position of {@code keyHash}.
@@ -43,7 +48,7 @@ public final class SlotTableRule implements PlacementRule {
      * @throws IllegalArgumentException if the space has more than {@value #MAX_SLOTS} positions, or more than the hash
      *     has values, so that no key would reach some slots
      */
-    public SlotTableRule(PositionHash keyHash) {
+    public SlotTableRule {
         BigInteger size = keyHash.space().size();
         if (size.compareTo(BigInteger.valueOf(MAX_SLOTS)) > 0) {
             throw new IllegalArgumentException("slots of a table must be from 1 to " + MAX_SLOTS + " (was a space of "
@@ -54,8 +59,6 @@ public final class SlotTableRule implements PlacementRule {
                     + " values of its hash, or no key would reach some (was " + size + " slots of " + keyHash
                     + "): choose fewer slots, or more bytes of a digest");
         }
-        this.keyHash = keyHash;
-        this.slots = size.intValueExact();
     }
 
     /**
@@ -72,14 +75,9 @@ public final class SlotTableRule implements PlacementRule {
         return new SlotTableRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(slots)));
     }
 
-    /** How a key becomes a slot. */
-    public PositionHash keyHash() {
-        return keyHash;
-    }
-
     /** How many slots there are. */
     public int slots() {
-        return slots;
+        return keyHash.space().size().intValueExact();
     }
 
     @Override
@@ -111,38 +109,61 @@ public final class SlotTableRule implements PlacementRule {
     @Override
     public Footprint footprint(Topology topology) {
         Members members = new Members(topology);
-        SlotClaims.of(members, slots);
+        claims(members);
         return footprint(members);
     }
 
     private Footprint footprint(Members members) {
         return members.count() < 2
                 ? Arcs.footprint(keyHash.space(), 0, members.count())
-                : Slots.footprint(slots, members.count());
+                : Slots.footprint(slots(), members.count());
     }
 
     @Override
     public Placement place(Topology topology) {
         Members members = new Members(topology);
-        SlotClaims claims = SlotClaims.of(members, slots);
+        char[] claims = claims(members);
         Spans spans = members.count() < 2 ? Arcs.whole(keyHash.space(), members) : table(members, claims);
-        SlotsWalk walk = new SlotsWalk(spans, members, 0, "by the table");
+        Walk walk = Walk.ofSlots(spans, members, 0, "by the table");
         return new PositionPlacement(topology, keyHash, spans, footprint(members), walk);
     }
 
-    private Slots table(Members members, SlotClaims claims) {
+    private Slots table(Members members, char[] claims) {
         Scores scores = new Scores(members);
-        return new Slots(keyHash.space(), members, scores, claims.owners(scores), 0);
+        for (int slot = 0; slot < claims.length; slot++) {
+            if (claims[slot] == NOBODY) {
+                claims[slot] = (char) scores.first(slot);
+            }
+        }
+        return new Slots(keyHash.space(), members, scores, claims, 0);
     }
 
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof SlotTableRule rule && keyHash.equals(rule.keyHash);
+    /** The number of the node that claims each slot. */
+    private char[] claims(Members members) {
+        Slots.requireCountable(members.count());
+        char[] claims = new char[slots()];
+        Arrays.fill(claims, NOBODY);
+        for (int number = 0; number < members.count(); number++) {
+            Node node = members.node(number);
+            List<Position> points = node.points();
+            if (!points.isEmpty() && !keyHash.space().contains(points.get(points.size() - 1))) {
+                throw refusal(node, "slots of node " + node.quotedId() + " must be below " + slots() + " (was "
+                        + points.get(points.size() - 1).toBigInteger() + "): take it from the node, or choose a larger table");
+            }
+            for (Position point : points) {
+                int slot = (int) point.low();
+                if (claims[slot] != NOBODY) {
+                    throw refusal(node, "slot " + slot + " must belong to one node (was claimed by "
+                            + members.node(claims[slot]).quotedId() + " and " + node.quotedId() + "): take it from one of them");
+                }
+                claims[slot] = (char) number;
+            }
+        }
+        return claims;
     }
 
-    @Override
-    public int hashCode() {
-        return keyHash.hashCode();
+    private static RefusedNodeException refusal(Node node, String message) {
+        return new RefusedNodeException(node, RefusedNodeException.POINTS, message + "; nothing was built");
     }
 
     @Override

@@ -8,7 +8,7 @@ import dev.clockwise.Space;
 import java.util.List;
 
 /**
- * A table of equal spans, each with its owner, over two nodes or more: a position's slot is its upper bits, or all
+ * A table of equal arcs, each with its owner, over two nodes or more: a position's slot is its upper bits, or all
  * of it where there are as many slots as positions.
  *
  * <p>The preference list of a slot is its owner, then the other nodes by {@linkplain Scores rendezvous} for the slot's
@@ -93,22 +93,7 @@ public final class Slots implements Spans {
     }
 
     @Override
-    public long startHigh(int cell) {
-        return 0;
-    }
-
-    @Override
-    public long startLow(int cell) {
-        return (long) cell << shift;
-    }
-
-    @Override
-    public long endHigh(int cell) {
-        return 0;
-    }
-
-    @Override
-    public long endLow(int cell) {
-        return ((cell + 1L) << shift) - 1;
+    public Position start(int cell) {
+        return Position.of((long) cell << shift);
     }
 }

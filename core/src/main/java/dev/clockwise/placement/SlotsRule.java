@@ -10,7 +10,6 @@ import dev.clockwise.hash.PositionHash;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Rendezvous compiled to a table: a key's slot is the top bits of its position, and a slot belongs to the node that
@@ -25,8 +24,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Lookup O(1); 2 bytes a slot; built in O(slots × nodes), patched in O(slots) when a node joins, and in the leaver's
  * slots × nodes when one leaves. Immutable and safe for any thread.
+ *
+ * @param keyHash how a key becomes a position
+ * @param bits how many bits of a position tell its slot
+ * @param capacity the greatest share of a node over the share that its weight asks for; empty for no limit
  */
-public final class SlotsRule implements PlacementRule {
+public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> capacity) implements PlacementRule {
 
     /** The table of 2^16 slots, 128 KB, over the native key hash, without capacity. */
     public static final SlotsRule NATIVE = ofBits(16);
@@ -36,16 +39,6 @@ public final class SlotsRule implements PlacementRule {
 
     /** The greatest capacity; from there on it would do nothing. */
     public static final BigDecimal MAX_CAPACITY = new BigDecimal("1000000");
-
-    private final PositionHash keyHash;
-    private final int bits;
-    private final @Nullable BigDecimal capacity;
-
-    private SlotsRule(PositionHash keyHash, int bits, @Nullable BigDecimal capacity) {
-        this.keyHash = keyHash;
-        this.bits = bits;
-        this.capacity = capacity;
-    }
 
     /**
      * A table of 2^bits slots over the native key hash.
@@ -63,6 +56,11 @@ public final class SlotsRule implements PlacementRule {
      * @throws IllegalArgumentException if bits is out of range, or the space is no power of two from 2^bits to 2^64
      */
     public static SlotsRule of(PositionHash keyHash, int bits) {
+        return new SlotsRule(keyHash, bits, Optional.empty());
+    }
+
+    /** Checks the parts; see {@link #of} and {@link #withCapacity}. */
+    public SlotsRule {
         if (bits < 1 || bits > MAX_BITS) {
             throw new IllegalArgumentException("bits of slots must be from 1 to " + MAX_BITS + " (was " + bits + ")");
         }
@@ -73,7 +71,7 @@ public final class SlotsRule implements PlacementRule {
             throw new IllegalArgumentException("the space of slots must be a power of two from 2^" + bits
                     + ", the number of slots, to 2^64 (was " + space + "): choose such a space, or fewer bits");
         }
-        return new SlotsRule(keyHash, bits, null);
+        capacity = capacity.map(SlotsRule::checked);
     }
 
     /**
@@ -83,6 +81,10 @@ public final class SlotsRule implements PlacementRule {
      * @throws IllegalArgumentException if the capacity is out of range
      */
     public SlotsRule withCapacity(BigDecimal capacity) {
+        return new SlotsRule(keyHash, bits, Optional.of(capacity));
+    }
+
+    private static BigDecimal checked(BigDecimal capacity) {
         BigDecimal plain = capacity.stripTrailingZeros();
         boolean fits = plain.compareTo(BigDecimal.ONE) >= 0
                 && plain.compareTo(MAX_CAPACITY) <= 0
@@ -92,22 +94,7 @@ public final class SlotsRule implements PlacementRule {
                     + " with at most " + Node.MAX_WEIGHT_DECIMALS + " decimals (was " + capacity
                     + "): below 1 some slot would find no node");
         }
-        return new SlotsRule(keyHash, bits, plain);
-    }
-
-    /** How a key becomes a position. */
-    public PositionHash keyHash() {
-        return keyHash;
-    }
-
-    /** How many bits of a position tell its slot. */
-    public int bits() {
-        return bits;
-    }
-
-    /** The greatest share of a node over the share that its weight asks for; empty where there is no limit. */
-    public Optional<BigDecimal> capacity() {
-        return Optional.ofNullable(capacity);
+        return plain;
     }
 
     @Override
@@ -119,7 +106,7 @@ public final class SlotsRule implements PlacementRule {
     public List<String> canonical() {
         String hash = "key-hash=" + keyHash;
         String slots = "bits=" + bits;
-        return capacity == null ? List.of(hash, slots) : List.of(hash, slots, "capacity=" + capacity.toPlainString());
+        return capacity.isEmpty() ? List.of(hash, slots) : List.of(hash, slots, "capacity=" + capacity.get().toPlainString());
     }
 
     @Override
@@ -138,9 +125,7 @@ public final class SlotsRule implements PlacementRule {
         }
         Scores scores = new Scores(members);
         SlotOwners owners = SlotOwners.ranked(scores, 1 << bits);
-        if (capacity != null) {
-            owners.limit(members.active(), capacity);
-        }
+        capacity.ifPresent(most -> owners.limit(members.active(), most));
         return placement(topology, members, slots(members, scores, owners), footprint);
     }
 
@@ -148,7 +133,7 @@ public final class SlotsRule implements PlacementRule {
     @Override
     public Placement patch(Placement before, Topology after) {
         Members members = new Members(after);
-        boolean patchable = capacity == null
+        boolean patchable = capacity.isEmpty()
                 && members.count() >= 2
                 && before.topology().rule().equals(this);
         if (!patchable || !(before.ownership() instanceof Slots table)) {
@@ -165,22 +150,12 @@ public final class SlotsRule implements PlacementRule {
     }
 
     private Placement placement(Topology topology, Members members, Spans spans, Footprint footprint) {
-        SlotsWalk walk = new SlotsWalk(spans, members, shift(), "by capacity");
+        Walk walk = Walk.ofSlots(spans, members, shift(), "by capacity");
         return new PositionPlacement(topology, keyHash, spans, footprint, walk);
     }
 
     private int shift() {
         return keyHash.space().size().bitLength() - 1 - bits;
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof SlotsRule rule && canonical().equals(rule.canonical());
-    }
-
-    @Override
-    public int hashCode() {
-        return canonical().hashCode();
     }
 
     @Override

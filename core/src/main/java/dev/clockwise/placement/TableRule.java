@@ -1,14 +1,12 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
-import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Position modulo the size of a table whose entries some other system fills: lists of servers repeated by weight,
@@ -54,19 +52,9 @@ public record TableRule(PositionHash keyHash, TableFill fill) implements Placeme
         Members members = new Members(topology);
         Residues residues = members.count() < 2
                 ? ResidueRuns.whole(keyHash.space(), members)
-                : new ResidueTable(keyHash.space(), members, numbers(members, fill.entries(topology)));
+                : new ResidueTable(keyHash.space(), members, members.numbers(Arrays.asList(fill.entries(topology))));
         return new PositionPlacement(
-                topology, keyHash, residues, footprint, new TableWalk(residues, (int) residues.modulus()));
-    }
-
-    private static int[] numbers(Members members, Node[] entries) {
-        Map<Node, Integer> numbers = new HashMap<>();
-        members.active().forEach(node -> numbers.put(node, numbers.size()));
-        int[] owners = new int[entries.length];
-        for (int i = 0; i < owners.length; i++) {
-            owners[i] = numbers.getOrDefault(entries[i], 0);
-        }
-        return owners;
+                topology, keyHash, residues, footprint, Walk.ofTable(residues, members, (int) residues.modulus()));
     }
 
     @Override

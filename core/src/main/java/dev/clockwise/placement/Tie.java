@@ -1,7 +1,6 @@
 package dev.clockwise.placement;
 
 import dev.clockwise.Position;
-import java.math.BigInteger;
 import java.util.Locale;
 
 /** Which node owns a point that several nodes have at the same position. The losers own it when the winner leaves. */
@@ -32,10 +31,7 @@ public enum Tie {
         return switch (this) {
             case LOWEST_ID, FIRST_LISTED -> place;
             case HIGHEST_ID, LAST_LISTED -> count - 1 - place;
-            case BY_POSITION -> {
-                BigInteger start = position.toBigInteger().mod(BigInteger.valueOf(count));
-                yield (start.intValue() + place) % count;
-            }
+            case BY_POSITION -> ((int) position.remainder(count) + place) % count;
         };
     }
 

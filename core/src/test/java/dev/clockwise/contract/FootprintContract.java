@@ -9,6 +9,8 @@ import dev.clockwise.placement.Ownership;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +24,7 @@ public interface FootprintContract extends PlacementSubject {
             Footprint predicted = rule().footprint(topology);
             Placement placement = Placement.of(topology);
             assertThat(placement.footprint()).isEqualTo(predicted);
-            assertThat(bytesHeld(placement.ownership())).isEqualTo(predicted.bytes());
+            assertThat(bytesHeld(placement.ownership(), new HashSet<>())).isEqualTo(predicted.bytes());
         });
     }
 
@@ -30,18 +32,18 @@ public interface FootprintContract extends PlacementSubject {
      * The bytes of the arrays of numbers that an object and its parts refer to, headers and padding included; nodes
      * left out.
      */
-    private static long bytesHeld(Object ownership) {
+    private static long bytesHeld(Object ownership, Set<Object> counted) {
         long bytes = 0;
         for (Field field : ownership.getClass().getDeclaredFields()) {
             Class<?> type = field.getType();
             Object held = Modifier.isStatic(field.getModifiers()) ? null : value(field, ownership);
-            if (held == null || type.getSimpleName().equals("Members")) {
+            if (held == null || type.getSimpleName().equals("Members") || !counted.add(held)) {
                 continue;
             }
             if (type.isArray() && type.getComponentType().isPrimitive()) {
                 bytes += sizeOf(held, type.getComponentType());
             } else if (type.getPackage() == Ownership.class.getPackage()) {
-                bytes += bytesHeld(held);
+                bytes += bytesHeld(held, counted);
             }
         }
         return bytes;

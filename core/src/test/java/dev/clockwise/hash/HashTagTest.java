@@ -7,6 +7,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.testkit.Property;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -150,11 +151,11 @@ class HashTagTest {
         byte[] label = "{a}b".getBytes(StandardCharsets.UTF_8);
         for (HashFunction function : List.of(HashFunction.XXH3_64, HashFunction.MD5)) {
             PositionHash whole = PositionHash.of(function, DigestCut.first(4), Space.bits(32));
-            long[] positions = new long[3];
-            whole.withTag(HashTag.BRACES).positions(label, 0, 4, 1, positions, positions, 0);
-            whole.withTag(HashTag.BRACES).positions(label, 0, 4, 2, positions, positions, 1);
-            assertThat(positions).containsOnly(whole.narrow(label, 0, 4), positions[2]);
-            assertThat(whole.withTag(HashTag.BRACES).narrow(label, 0, 4)).isNotEqualTo(positions[0]);
+            List<Position> positions = new ArrayList<>();
+            whole.withTag(HashTag.BRACES).positions(label, 0, 4, 1, positions::add);
+            whole.withTag(HashTag.BRACES).positions(label, 0, 4, 2, positions::add);
+            assertThat(positions).containsOnly(whole.position(label, 0, 4), positions.get(2));
+            assertThat(whole.withTag(HashTag.BRACES).position(label, 0, 4)).isNotEqualTo(positions.get(0));
         }
     }
 

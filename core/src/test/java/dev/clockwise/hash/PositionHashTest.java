@@ -9,6 +9,8 @@ import dev.clockwise.hash.DigestCut.Order;
 import dev.clockwise.testkit.Property;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,16 +63,15 @@ class PositionHashTest {
             Space space = SPACES[random.nextInt(SPACES.length)];
             byte[] label = new byte[random.nextInt(20)];
             random.nextBytes(label);
-            long[] high = new long[space.isNarrow() ? 0 : count + 2];
-            long[] low = new long[count + 2];
-            PositionHash.of(function, cut, space).positions(label, 0, label.length, count, high, low, 1);
+            List<Position> points = new ArrayList<>();
+            PositionHash.of(function, cut, space).positions(label, 0, label.length, count, points::add);
 
             for (int i = 0; i < count; i++) {
-                Position position = new Position(space.isNarrow() ? 0 : high[i + 1], low[i + 1]);
+                Position position = points.get(i);
                 assertThat(position.toBigInteger())
                         .isEqualTo(number(function, label, cut, i).mod(space.size()));
             }
-            assertThat(low[0] | low[count + 1]).as("written beyond").isZero();
+            assertThat(points).hasSize(count);
         });
     }
 
@@ -140,12 +141,10 @@ class PositionHashTest {
             assertThat(prefixed.digest(key, 2, 5)).isEqualTo(plain.digest(whole, 0, whole.length));
             PositionHash tagged = prefixed.withTag(HashTag.BRACES);
             assertThat(tagged.position(key, 0, key.length)).isEqualTo(plain.position(part, 0, part.length));
-            long[] high = new long[2];
-            long[] low = new long[2];
-            plain.positions(key, 0, key.length, 1, high, low, 0);
-            prefixed.positions(key, 0, key.length, 1, high, low, 1);
-            assertThat(low[1]).isEqualTo(low[0]);
-            assertThat(high[1]).isEqualTo(high[0]);
+            List<Position> points = new ArrayList<>();
+            plain.positions(key, 0, key.length, 1, points::add);
+            prefixed.positions(key, 0, key.length, 1, points::add);
+            assertThat(points.get(1)).isEqualTo(points.get(0));
             assertThat(prefixed)
                     .isNotEqualTo(plain)
                     .isEqualTo(plain.withPrefix("ns:é"))

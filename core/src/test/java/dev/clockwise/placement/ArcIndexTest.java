@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Position;
 import dev.clockwise.Space;
+import dev.clockwise.Topology;
 import dev.clockwise.testkit.Property;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,30 +114,27 @@ class ArcIndexTest {
             starts.add(kind.next(random, space.size()));
         }
         int cells = starts.size();
-        long @Nullable [] high = space.isNarrow() ? null : new long[points + 1];
-        long[] low = new long[points + 1];
+        Positions array = new Positions(space, points + 1);
         int[] owners = new int[points + 1];
         List<Position> sorted = new ArrayList<>();
         for (BigInteger start : starts) {
             Position position = Position.of(start);
-            low[sorted.size()] = position.low();
-            if (high != null) {
-                high[sorted.size()] = position.high();
-            }
+            array.set(sorted.size(), position);
             owners[sorted.size()] = random.nextInt(nodes);
             sorted.add(position);
         }
-        ArcIndex index = ArcIndex.of(space, cells, high, low, owners, points, Codes.bits(nodes));
+        Arcs arcs = new Arcs(space, new Members(Topology.of()), array, owners, cells, 0, false);
+        ArcIndex index = space.isNarrow() ? new ArcIndex(space, cells, array.leadingWords(), owners, nodes) : null;
         for (BigInteger position : positions(starts, space, random)) {
             int cell = scanned(sorted, Position.of(position));
             Position at = Position.of(position);
-            assertThat(index.cellAt(at.high(), at.low()))
+            assertThat(arcs.cellAt(at))
                     .as("cell of %s in %s of %s", position, starts, space)
                     .isEqualTo(cell);
-            assertThat(index.ownerAt(at.high(), at.low()))
-                    .as("owner of %s in %s of %s", position, starts, space)
-                    .isEqualTo(owners[cell]);
             if (at.high() == 0) {
+                assertThat(arcs.cellAt(at.low())).isEqualTo(cell);
+            }
+            if (index != null) {
                 assertThat(index.cellAt(at.low())).isEqualTo(cell);
                 assertThat(index.ownerAt(at.low())).isEqualTo(owners[cell]);
             }

@@ -263,13 +263,13 @@ class RingRuleTest {
         }
 
         @Test
-        void wideSpacesNeedMoreBytesAPoint() {
+        void wideSpacesHaveTwoWordsAPointAndNoIndex() {
             RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
                     .withPoints(3)
                     .withMaxPoints(5);
             assertRefused(
                     Topology.of(rule, List.of(Node.of("a"), Node.of("b"))),
-                    "a ring has at most 5 points (6 were asked for, about 252" + REMEDY);
+                    "a ring has at most 5 points (6 were asked for, about 120" + REMEDY);
         }
 
         @Test
@@ -279,7 +279,7 @@ class RingRuleTest {
                     rule, List.of(Node.of("a"), Node.of("b"), Node.of("c").withWeight(0)));
             assertThat(Placement.of(topology).footprint())
                     .isEqualTo(new Footprint(
-                            8, array(9 * 8) + array(9 * 4) + array(42 * 4) + array(2 * 4) + array(3 * 4)));
+                            8, array(9 * 8) + array(9 * 4) + array(42 * 4) + array(2 * 4)));
         }
 
         @Test
@@ -305,7 +305,7 @@ class RingRuleTest {
         assertThat(ring.owners("user:42", 2)).hasSize(2);
         assertThat(ring.ownersAt(Position.of(0), 2)).contains(tiny);
         assertThat(Placement.ring(Node.of("huge").withWeight(6_000)).footprint())
-                .isEqualTo(new Footprint(0, array(8) + array(4) + array(4) + array(2 * 4) + array(4)));
+                .isEqualTo(new Footprint(0, array(8) + array(4) + array(4) + array(2 * 4)));
     }
 
     @Nested

@@ -78,7 +78,7 @@ class RingVectorsTest {
         int points = number(vector, "points");
         Node node = Node.of("a").withWeight(Json.text(vector, "weight"));
         Topology topology = Topology.of(RingRule.ofPoints(points), List.of(node, Node.of("b")));
-        assertThat(new RingPoints(RingRule.ofPoints(points), topology).sorted().count() - points)
+        assertThat(new Points(RingRule.ofPoints(points), topology, new Members(topology)).count() - points)
                 .isEqualTo(number(vector, "count"));
     }
 
@@ -111,10 +111,10 @@ class RingVectorsTest {
 
     private static List<String> points(RingRule rule, Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
-        Points points = new RingPoints(rule, topology).sorted();
+        Points points = new Points(rule, topology, new Members(topology));
         List<String> shown = new ArrayList<>();
         for (int rank = 0; rank < points.count(); rank++) {
-            String at = String.format("%016x", points.low(rank));
+            String at = String.format("%016x", points.position(rank).low());
             shown.add(at + " " + active.get(points.owner(rank)).id() + " " + points.index(rank));
         }
         return shown;

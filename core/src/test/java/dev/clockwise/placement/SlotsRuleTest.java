@@ -83,8 +83,8 @@ class SlotsRuleTest {
         assertThat(slots.cellAt((1L << 48) - 1)).isZero();
         assertThat(slots.cellAt(1L << 48)).isEqualTo(1);
         assertThat(slots.cellAt(-1)).isEqualTo(65_535);
-        assertThat(slots.startLow(65_535)).isEqualTo(-1L << 48);
-        assertThat(slots.endLow(65_535)).isEqualTo(-1);
+        assertThat(slots.start(65_535).low()).isEqualTo(-1L << 48);
+        assertThat(slots.end(65_535).low()).isEqualTo(-1);
     }
 
     /** With a capacity of 1 and as many slots as weights ask for, all shares are ideal. */

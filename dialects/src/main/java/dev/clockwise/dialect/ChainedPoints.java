@@ -1,6 +1,7 @@
 package dev.clockwise.dialect;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
@@ -10,6 +11,7 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Points each of which is hashed from the one before it, as 4 bytes, little-endian.
@@ -60,12 +62,12 @@ record ChainedPoints(PositionHash hash, LabelTemplate label, Links links, int po
         }
 
         @Override
-        public void write(Node node, int count, long[] high, long[] low, int first) {
+        public void make(Node node, int count, Consumer<Position> into) {
             byte[] start = speller.text(node);
             byte[] input = links == Links.ALONE ? start : Arrays.copyOf(start, start.length + Integer.BYTES);
             for (int i = 0; i < count; i++) {
                 long point = hash.function().number(input, 0, input.length);
-                low[first + i] = hash.isSigned() ? point ^ SIGN : point;
+                into.accept(Position.of(hash.isSigned() ? point ^ SIGN : point));
                 if (i == 0 && links == Links.ALONE) {
                     input = new byte[Integer.BYTES];
                 }

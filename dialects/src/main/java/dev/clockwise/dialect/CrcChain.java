@@ -1,11 +1,13 @@
 package dev.clockwise.dialect;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.PointRule;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -40,7 +42,7 @@ record CrcChain(int points) implements PointRule {
             }
 
             @Override
-            public void write(Node node, int count, long[] high, long[] low, int first) {
+            public void make(Node node, int count, Consumer<Position> into) {
                 byte[] base = base(new String(server.text(node), StandardCharsets.UTF_8));
                 long before = 0;
                 for (int i = 0; i < count; i++) {
@@ -50,7 +52,7 @@ record CrcChain(int points) implements PointRule {
                         crc.update((int) (before >>> shift));
                     }
                     before = crc.getValue();
-                    low[first + i] = before;
+                    into.accept(Position.of(before));
                 }
             }
 

@@ -1,6 +1,7 @@
 package dev.clockwise.dialect;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The points of Envoy's ring_hash: {@code label_i}, i from 0, for each host in turn as long as
@@ -71,13 +73,13 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, int least, int most)
         }
 
         @Override
-        public void write(Node node, int count, long[] high, long[] low, int first) {
+        public void make(Node node, int count, Consumer<Position> into) {
             byte[] text = speller.text(node);
             for (int i = 0; i < count; i++) {
                 byte[] number = ("_" + i).getBytes(StandardCharsets.US_ASCII);
                 byte[] numbered = Arrays.copyOf(text, text.length + number.length);
                 System.arraycopy(number, 0, numbered, text.length, number.length);
-                hash.positions(numbered, 0, numbered.length, 1, high, low, first + i);
+                hash.positions(numbered, 0, numbered.length, 1, into);
             }
         }
 

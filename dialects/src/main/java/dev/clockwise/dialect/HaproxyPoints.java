@@ -1,6 +1,7 @@
 package dev.clockwise.dialect;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.hash.HaproxyHash;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -83,10 +85,10 @@ record HaproxyPoints(HashKey hashKey) implements PointRule {
         }
 
         @Override
-        public void write(Node node, int count, long[] high, long[] low, int first) {
+        public void make(Node node, int count, Consumer<Position> into) {
             int number = number(node);
             for (int i = 0; i < count; i++) {
-                low[first + i] = Integer.toUnsignedLong(HaproxyHash.fullHash(number + i));
+                into.accept(Position.of(Integer.toUnsignedLong(HaproxyHash.fullHash(number + i))));
             }
         }
 

@@ -72,12 +72,12 @@ public record Difference(Share share, Optional<FirstPosition> first) {
         int[] same = sameNumbers(left, right, match);
         KeyMeasure.Tally tally = measure.tally();
         List<FirstPosition> first = new ArrayList<>(1);
-        ArcSweep.forEach(left, right, (leftCell, rightCell, high, low, endHigh, endLow) -> {
+        ArcSweep.forEach(left, right, (leftCell, rightCell, from, to) -> {
             if (same[right.ownerNumber(rightCell)] != left.ownerNumber(leftCell)) {
-                tally.add(high, low, endHigh, endLow);
+                tally.add(from, to);
                 // A narrow hash never reaches some positions. They add nothing, and they are not the first.
                 if (first.isEmpty() && !tally.share().isZero()) {
-                    first.add(new FirstPosition(new Position(high, low), left.owner(leftCell), right.owner(rightCell)));
+                    first.add(new FirstPosition(from, left.owner(leftCell), right.owner(rightCell)));
                 }
             }
         });

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
+import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -36,9 +38,9 @@ class NginxTest {
         CRC32 crc = new CRC32();
         crc.update((parts.replace('|', '\0') + "\0\0\0\0").getBytes(StandardCharsets.UTF_8));
         Node node = Node.of("a").withAttribute("server", server);
-        long[] points = new long[160];
-        new CrcChain(160).maker(Topology.of(CONSISTENT, List.of(node))).write(node, 160, new long[0], points, 0);
-        assertThat(points[0]).isEqualTo(crc.getValue());
+        List<Position> points = new ArrayList<>();
+        new CrcChain(160).maker(Topology.of(CONSISTENT, List.of(node))).make(node, 160, points::add);
+        assertThat(points.get(0).low()).isEqualTo(crc.getValue());
     }
 
     @Test

@@ -94,7 +94,7 @@ final class Heirs {
             int owner = spans.ownerNumber(cell);
             int heir = heir(cell, numbers);
             Part part = parts.get(owner).computeIfAbsent(heir, number -> new Part(number, measure.tally()));
-            part.tally.add(spans.startHigh(cell), spans.startLow(cell), spans.endHigh(cell), spans.endLow(cell));
+            part.tally.add(spans.start(cell), spans.end(cell));
             part.arcs += owner == ownerBefore && heir == heirBefore ? 0 : 1;
             ownerBefore = owner;
             heirBefore = heir;
