@@ -150,7 +150,7 @@ class LookupAllocationTest {
         byte[] key = "user:ключ:😀:1234567".getBytes(StandardCharsets.UTF_8);
         key[7] = 0;
         long[] sum = {0};
-        assertThat(allocated(() -> sum[0] += 1 + hash.narrow(key, 0, key.length)))
+        assertThat(allocated(() -> sum[0] += 1 + hash.positionAsLong(key, 0, key.length)))
                 .isLessThan(LOOKUPS);
         assertThat(sum[0]).isPositive();
     }

@@ -71,7 +71,7 @@ class NativeSpreadTest {
         private long[] positions() {
             return IntStream.range(0, KEYS)
                     .mapToObj(this::key)
-                    .mapToLong(each -> PositionHash.NATIVE.narrow(each, 0, each.length))
+                    .mapToLong(each -> PositionHash.NATIVE.positionAsLong(each, 0, each.length))
                     .toArray();
         }
     }

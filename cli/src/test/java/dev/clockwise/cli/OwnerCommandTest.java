@@ -234,7 +234,7 @@ class OwnerCommandTest {
     @Test
     void answersBeforeItWaitsForMoreKeys() {
         String json = "{\"key\":\"k\",\"owner\":\"n\",\"owners\":[\"n\"],\"position\":\"0x"
-                + String.format(Locale.ROOT, "%016x", RING.keyHash().narrow(new byte[] {'k'}, 0, 1)) + "\"}";
+                + String.format(Locale.ROOT, "%016x", RING.keyHash().positionAsLong(new byte[] {'k'}, 0, 1)) + "\"}";
         assertThat(seenOf("--points=160")).containsExactly("", "k\tn\n", "k\tn\nk\tn\n");
         assertThat(seenOf("--json")).containsExactly("", json, json + "\n" + json);
     }

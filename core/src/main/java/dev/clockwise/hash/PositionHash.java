@@ -229,7 +229,7 @@ public final class PositionHash {
      * The position of the key that is a range of bytes in a {@linkplain Space#isNarrow() narrow} space, as an unsigned
      * integer; in a wide space, the lower 64 bits of the position.
      */
-    public long narrow(byte[] bytes, int offset, int length) {
+    public long positionAsLong(byte[] bytes, int offset, int length) {
         if (tag == null) {
             return partNarrow(bytes, offset, length);
         }
@@ -240,7 +240,7 @@ public final class PositionHash {
     /** The position of the key that is a range of bytes. */
     public Position position(byte[] bytes, int offset, int length) {
         return space.isNarrow()
-                ? Position.of(narrow(bytes, offset, length))
+                ? Position.of(positionAsLong(bytes, offset, length))
                 : wideOf(digest(bytes, offset, length), cut);
     }
 

@@ -69,7 +69,7 @@ final class PositionPlacement implements Placement {
     @Override
     public Node owner(byte[] bytes, int offset, int length) {
         return narrow
-                ? ownership.ownerAt(keyHash.narrow(bytes, offset, length))
+                ? ownership.ownerAt(keyHash.positionAsLong(bytes, offset, length))
                 : ownership.ownerAt(keyHash.position(bytes, offset, length));
     }
 
@@ -86,7 +86,7 @@ final class PositionPlacement implements Placement {
     @Override
     public PreferenceList owners(byte[] bytes, int offset, int length, int copies) {
         return narrow
-                ? ownership.ownersAt(keyHash.narrow(bytes, offset, length), copies)
+                ? ownership.ownersAt(keyHash.positionAsLong(bytes, offset, length), copies)
                 : ownership.ownersAt(keyHash.position(bytes, offset, length), copies);
     }
 
@@ -101,7 +101,7 @@ final class PositionPlacement implements Placement {
             return Placement.super.owners(bytes, offset, length, into);
         }
         int cell = narrow
-                ? partition.cellAt(keyHash.narrow(bytes, offset, length))
+                ? partition.cellAt(keyHash.positionAsLong(bytes, offset, length))
                 : partition.cellAt(keyHash.position(bytes, offset, length));
         return listOf(partition, cell, into);
     }

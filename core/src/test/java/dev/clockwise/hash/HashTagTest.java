@@ -93,7 +93,7 @@ class HashTagTest {
             byte[] part = partOf(key, tag);
             PositionHash tagged = whole.withTag(tag);
             assertThat(tagged.position(key, 0, key.length)).isEqualTo(whole.position(part, 0, part.length));
-            assertThat(tagged.narrow(key, 0, key.length)).isEqualTo(whole.narrow(part, 0, part.length));
+            assertThat(tagged.positionAsLong(key, 0, key.length)).isEqualTo(whole.positionAsLong(part, 0, part.length));
             assertThat(tagged.digest(key, 0, key.length)).isEqualTo(whole.digest(part, 0, part.length));
             assertThat(whole.hashedPart(key, 0, key.length)).isEqualTo(new HashedPart(0, key.length));
         });
@@ -180,7 +180,7 @@ class HashTagTest {
         HashedPart part = PositionHash.REDIS_CLUSTER.hashedPart(bytes, 0, bytes.length);
         assertThat(new String(bytes, part.offset(), part.length(), StandardCharsets.UTF_8))
                 .isEqualTo(hashed);
-        assertThat(PositionHash.REDIS_CLUSTER.narrow(bytes, 0, bytes.length)).isEqualTo(slot);
+        assertThat(PositionHash.REDIS_CLUSTER.positionAsLong(bytes, 0, bytes.length)).isEqualTo(slot);
         assertThat(PositionHash.REDIS_CLUSTER.position(bytes, 0, bytes.length)).isEqualTo(Position.of(slot));
     }
 

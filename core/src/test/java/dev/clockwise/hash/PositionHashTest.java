@@ -50,7 +50,7 @@ class PositionHashTest {
             BigInteger expected = number(function, key, cut, 0).mod(space.size());
 
             assertThat(hash.position(key, 0, key.length).toBigInteger()).isEqualTo(expected);
-            assertThat(hash.narrow(key, 0, key.length)).isEqualTo(expected.longValue());
+            assertThat(hash.positionAsLong(key, 0, key.length)).isEqualTo(expected.longValue());
         });
     }
 
@@ -137,7 +137,7 @@ class PositionHashTest {
             PositionHash plain = PositionHash.of(function, space);
             PositionHash prefixed = plain.withPrefix("ns:é");
             assertThat(prefixed.position(key, 2, 5)).isEqualTo(plain.position(whole, 0, whole.length));
-            assertThat(prefixed.narrow(key, 2, 5)).isEqualTo(plain.narrow(whole, 0, whole.length));
+            assertThat(prefixed.positionAsLong(key, 2, 5)).isEqualTo(plain.positionAsLong(whole, 0, whole.length));
             assertThat(prefixed.digest(key, 2, 5)).isEqualTo(plain.digest(whole, 0, whole.length));
             PositionHash tagged = prefixed.withTag(HashTag.BRACES);
             assertThat(tagged.position(key, 0, key.length)).isEqualTo(plain.position(part, 0, part.length));

@@ -35,7 +35,7 @@ class RedisClusterSlotTest {
                 List<Long> answers = ask(connection, keys);
                 for (int i = 0; i < AT_ONCE; i++) {
                     byte[] key = keys.get(i);
-                    long slot = HASH.narrow(key, 0, key.length);
+                    long slot = HASH.positionAsLong(key, 0, key.length);
                     if (slot != answers.get(i)) {
                         different.add(HexFormat.of().formatHex(key) + " is in " + answers.get(i) + ", not " + slot);
                     }

@@ -121,7 +121,7 @@ class BoundedLoadTest {
         Placement ring = Placement.ring("a", "b", "c", "d");
         byte[] key = "user:42".getBytes(StandardCharsets.UTF_8);
         byte[] within = "<user:42>".getBytes(StandardCharsets.UTF_8);
-        long position = ring.keyHash().narrow(key, 0, key.length);
+        long position = ring.keyHash().positionAsLong(key, 0, key.length);
         List<Node> order = ring.owners("user:42", 4);
         for (int form = 0; form < 4; form++) {
             BoundedLoad load = BoundedLoad.of(ring, "1");

@@ -36,7 +36,7 @@ class JumpSpreadTest {
         return IntStream.range(0, KEYS)
                 .mapToLong(i -> {
                     byte[] key = ("user:" + i).getBytes(StandardCharsets.UTF_8);
-                    return PositionHash.NATIVE.narrow(key, 0, key.length);
+                    return PositionHash.NATIVE.positionAsLong(key, 0, key.length);
                 })
                 .toArray();
     }

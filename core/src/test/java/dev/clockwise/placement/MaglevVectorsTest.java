@@ -129,7 +129,7 @@ class MaglevVectorsTest {
         }
         for (String key : List.of("user:42", "user:0", "user:7")) {
             byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-            long position = placement.keyHash().narrow(bytes, 0, bytes.length);
+            long position = placement.keyHash().positionAsLong(bytes, 0, bytes.length);
             assertThat(SPECIFICATION)
                     .contains(String.format(
                             "| `%s` | `%016x` | %d | %s | %s |",

@@ -171,7 +171,7 @@ class RingVectorsTest {
         Placement ring = Placement.of(Topology.of(RingRule.ofPoints(1), nodes(vector)));
         for (String key : List.of("user:7", "user:54", "user:0", "user:30", "user:42", "user:14")) {
             byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-            String position = String.format("%016x", PositionHash.NATIVE.narrow(bytes, 0, bytes.length));
+            String position = String.format("%016x", PositionHash.NATIVE.positionAsLong(bytes, 0, bytes.length));
             String list =
                     String.join(", ", ring.owners(key, 4).stream().map(Node::id).toList());
             assertThat(SPECIFICATION)

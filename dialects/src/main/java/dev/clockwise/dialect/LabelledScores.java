@@ -124,7 +124,7 @@ record LabelledScores(LabelTemplate label, Keys keys, PositionHash hash, Labels 
             for (byte[] text : ofNode) {
                 byte[] whole = Arrays.copyOf(text, text.length + key.length);
                 System.arraycopy(key, 0, whole, text.length, key.length);
-                long score = hash.narrow(whole, 0, whole.length);
+                long score = hash.positionAsLong(whole, 0, whole.length);
                 greatest = Long.compareUnsigned(score, greatest) > 0 ? score : greatest;
             }
             return greatest;

@@ -45,9 +45,9 @@ class ClientDialectsTest {
         int unlikeRedis = 0;
         for (int i = 0; i < slots.size(); i++) {
             byte[] key = Recorded.KEYS.get(i);
-            assertThat(hash.narrow(key, 0, key.length)).isEqualTo(Long.parseLong(slots.get(i)));
+            assertThat(hash.positionAsLong(key, 0, key.length)).isEqualTo(Long.parseLong(slots.get(i)));
             unlikeRedis +=
-                    PositionHash.REDIS_CLUSTER.narrow(key, 0, key.length) == Long.parseLong(slots.get(i)) ? 0 : 1;
+                    PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length) == Long.parseLong(slots.get(i)) ? 0 : 1;
         }
         assertThat(unlikeRedis).isEqualTo(4);
     }

@@ -216,7 +216,7 @@ class NodesTest {
             Fleet nodes = fleet.listener().fleet();
             Node node = nodes.view().topology().nodes().get(0);
             byte[] key = "list".getBytes(StandardCharsets.UTF_8);
-            long position = nodes.view().placement().keyHash().narrow(key, 0, key.length);
+            long position = nodes.view().placement().keyHash().positionAsLong(key, 0, key.length);
             LongPredicate here = at -> at == position;
             assertThat(inFlight(nodes, node, here)).isZero();
             blocked.send(Talk.request(Talk.words("GET list")));
@@ -230,7 +230,7 @@ class NodesTest {
             Fleet nodes = fleet.listener().fleet();
             Node member = nodes.view().topology().nodes().get(0);
             byte[] key = "lost".getBytes(StandardCharsets.UTF_8);
-            long position = nodes.view().placement().keyHash().narrow(key, 0, key.length);
+            long position = nodes.view().placement().keyHash().positionAsLong(key, 0, key.length);
             client.send(Talk.request(Talk.words("SET lost 1")));
             await().untilAsserted(() ->
                     assertThat(inFlight(nodes, member, at -> at == position)).isOne());

@@ -9,12 +9,12 @@ abstract class Hashed implements Contender {
     @Override
     public final Object owner(String key) {
         Utf8 bytes = Utf8.of(key);
-        return ownerOfHash(PositionHash.NATIVE.narrow(bytes.bytes(), 0, bytes.length()));
+        return ownerOfHash(PositionHash.NATIVE.positionAsLong(bytes.bytes(), 0, bytes.length()));
     }
 
     @Override
     public final Object owner(byte[] key) {
-        return ownerOfHash(PositionHash.NATIVE.narrow(key, 0, key.length));
+        return ownerOfHash(PositionHash.NATIVE.positionAsLong(key, 0, key.length));
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class ModuloCount {
     /** Counts the key that is a range of bytes. */
     public void add(byte[] bytes, int offset, int length) {
         if (narrow) {
-            long position = keyHash.narrow(bytes, offset, length);
+            long position = keyHash.positionAsLong(bytes, offset, length);
             add(before.cells.cellAt(position), after.cells.cellAt(position));
         } else {
             Position position = keyHash.position(bytes, offset, length);

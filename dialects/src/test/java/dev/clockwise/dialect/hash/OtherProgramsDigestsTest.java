@@ -42,7 +42,7 @@ class OtherProgramsDigestsTest {
             String[] words = form.split(" ", -1);
             PositionHash hash = PositionHash.of(function, Space.parse(words[1]));
             PositionHash tagged = words.length == 2 ? hash : hash.withTag(HashTag.parse(words[2]));
-            return tagged.narrow(key, 0, key.length);
+            return tagged.positionAsLong(key, 0, key.length);
         }
 
         private static int fold(byte[] digest) {

@@ -39,7 +39,7 @@ final class KeyNodes {
         if (hash == null) {
             return view.placement().owner(bytes, 0, length);
         }
-        position = hash.narrow(bytes, 0, length);
+        position = hash.positionAsLong(bytes, 0, length);
         return view.placement().ownerAt(position);
     }
 
@@ -65,7 +65,7 @@ final class KeyNodes {
         }
         long[] all = new long[keys.size()];
         for (int i = 0; i < all.length; i++) {
-            all[i] = hash.narrow(bytes, 0, read(request, keys.argument(i)));
+            all[i] = hash.positionAsLong(bytes, 0, read(request, keys.argument(i)));
         }
         return all;
     }

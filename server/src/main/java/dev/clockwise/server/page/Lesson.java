@@ -63,7 +63,7 @@ public final class Lesson {
     private static long[] positions(int keys) {
         return IntStream.range(0, keys)
                 .mapToObj(i -> ("user:" + i).getBytes(StandardCharsets.UTF_8))
-                .mapToLong(key -> HASH.narrow(key, 0, key.length))
+                .mapToLong(key -> HASH.positionAsLong(key, 0, key.length))
                 .toArray();
     }
 
