@@ -60,7 +60,6 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.util.function",
                         "java.util.regex",
                         "java.util.stream",
-                        "javax.management",
                         "org.apache.datasketches..",
                         "org.jspecify.annotations",
                         "org.slf4j",

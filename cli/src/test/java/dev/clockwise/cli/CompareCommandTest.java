@@ -63,7 +63,7 @@ class CompareCommandTest {
     }
 
     private static void assertShare(JsonNode part, Share share) {
-        assertThat(part.get("shareExact").asString()).isEqualTo(share.toString());
+        assertThat(part.get("shareExact").asString()).isEqualTo(share.numerator() + "/" + share.denominator());
         assertThat(part.get("share").asDouble()).isEqualTo(share.toDouble());
     }
 

@@ -78,7 +78,7 @@ record CheckInput(
     boolean hasWeights() {
         PlacementRule rule = topology().rule();
         boolean byHand = rule.givenPoints().isPresent() && Planner.of(rule).isEmpty();
-        return !byHand && !(rule.form(topology()) instanceof JumpRule);
+        return !byHand && !(rule instanceof JumpRule);
     }
 
     /** What a node can take relative to the others. Without {@code --size} this is its weight. */

@@ -147,7 +147,7 @@ class LoadCheckTest {
     void noWeightPassesTheLimitWhateverTheLoad() {
         assertThat(proposed(Inputs.of(RingRule.NATIVE, "a", "b").load("a=0.000001", "b=1000000")))
                 .containsExactly("a=4", "b=0.5");
-        assertThat(proposed(Inputs.of(SlotsRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
+        assertThat(proposed(Inputs.of(RendezvousRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
                 .containsExactly("a=0.25", "b=1000000000");
         SplittableRandom random = new SplittableRandom(5);
         for (int round = 0; round < 200; round++) {
@@ -202,5 +202,11 @@ class LoadCheckTest {
                 Inputs.of(RingRule.NATIVE, "a", "b").load("a=102", "b=98").wanted("1.01");
         assertThat(remedy(inputs)).endsWith("raise --balance; each node is within 5 % of what it should take");
         assertThat(inputs.wanted("1.02").names(CHECK)).isEmpty();
+    }
+
+    @Test
+    void weightsThatMoveNoKeyAreNotProposed() {
+        assertThat(remedy(Inputs.of(SlotsRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
+                .endsWith("the new weights would move no key");
     }
 }

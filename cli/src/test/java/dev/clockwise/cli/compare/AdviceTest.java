@@ -111,7 +111,8 @@ class AdviceTest {
         assertThat(strict.choice().candidate().isPlanned()).isTrue();
         assertThat(strict.reason()).contains("(slots 2^18 has 1.", "its map is kept in the document");
         Advice none = advice(comparison, new Thresholds(0.9, 0.1, 16, 0.1));
-        assertThat(none.choice()).isEqualTo(comparison.rows().get(1)); // the first is rendezvous, of too many nodes
+        // Two rows are more even. Rendezvous is too slow here, and jump moves keys needlessly.
+        assertThat(none.choice()).isEqualTo(comparison.rows().get(2));
         assertThat(none.reason()).contains("none here is within 0.9");
     }
 
