@@ -71,7 +71,7 @@ class HelpTest {
                         "compare",
                         "--json",
                         "dialects",
-                        "--markdown");
+                        "--within");
     }
 
     @ParameterizedTest
