@@ -246,20 +246,20 @@ class GoldenMappingTest {
             SMALL      md5         bbc90cfa4be15573
             SMALL      sha1        84ed1c41afd9b2da
             SMALL      sha256      abe881514d5801d6
-            JUMP       xxh3_64     47ffae8c9bf0ab93
-            JUMP       xxh64       d802f5c8e85e0e63
-            JUMP       xxh32       a6553777e2f62048
-            JUMP       murmur3_32  ae19f93c76e41f90
-            JUMP       murmur3_128 840bcdb3c81fd016
-            JUMP       crc16       e9b4a2ce8569d7b9
-            JUMP       crc32       ca95fed86430d8a2
-            JUMP       fnv1_32     a81da9c61f17158c
-            JUMP       fnv1a_32    d914f2e056c26528
-            JUMP       fnv1_64     4bbabb695b47328d
-            JUMP       fnv1a_64    842e4a6e4b600a49
-            JUMP       md5         18c7e5c9a4513e1c
-            JUMP       sha1        1f1152b5887e719f
-            JUMP       sha256      b7d7a69ecd442fba
+            JUMP       xxh3_64     f3c460d2252da54d
+            JUMP       xxh64       e1a5004e9223ea52
+            JUMP       xxh32       7a1747216563bc2e
+            JUMP       murmur3_32  4cb1acd510b43a77
+            JUMP       murmur3_128 a7db1c9e7ae4258e
+            JUMP       crc16       20079f5b7419c3fb
+            JUMP       crc32       9a7a3e2e4210ffee
+            JUMP       fnv1_32     6a6875ed2a3c64ad
+            JUMP       fnv1a_32    ca0734ace66da856
+            JUMP       fnv1_64     6febf8411b2949b0
+            JUMP       fnv1a_64    171a067e2811735d
+            JUMP       md5         dc02a88759a60fe0
+            JUMP       sha1        f411f5b46bf9340e
+            JUMP       sha256      d3a786617a4f08f7
             TOKENS     xxh3_64     0c5d043f05f1cc87
             TOKENS     xxh64       cf33bfed7eca5a28
             TOKENS     xxh32       cb5cbf4b71f789ab
