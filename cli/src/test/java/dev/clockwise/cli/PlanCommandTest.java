@@ -244,7 +244,7 @@ class PlanCommandTest {
 
     /** Moduli near the size of the space are not independent: whole periods do not fit, and hardly a key moves. */
     @Test
-    void countedKeysAgreeWithModuliNearTheSpace() {
+    void keysAreCountedForModuliNearTheSpace() {
         CommandRun run = CommandRun.of(
                 "plan",
                 "--nodes",
@@ -257,10 +257,9 @@ class PlanCommandTest {
                 ExampleFiles.keys(folder),
                 "--json");
         assertThat(run.json().get("moved").get("keys").asInt()).isZero();
-        assertThat(run.json().get("moved").get("method").asString()).isEqualTo("exact");
+        assertThat(run.json().get("moved").get("method").asString()).isEqualTo("counted");
         assertThat(run.json().get("moved").get("share").asDouble()).isLessThan(1e-9);
-        assertThat(run.json().get("modulo").get("share").asDouble()).isLessThan(1e-9);
-        assertThat(run.err()).startsWith("warning: 0.0000000004 % of keys move");
+        assertThat(run.err()).isEmpty();
     }
 
     @Test
