@@ -244,6 +244,13 @@ class PlanCommandTest {
 
     /** Moduli near the size of the space are not independent: whole periods do not fit, and hardly a key moves. */
     @Test
+    void aLongPeriodAsksForKeys() {
+        CommandRun run = CommandRun.of("plan", "--nodes", "a=9999,b", "--placement", "modulo", "--add", "c=2");
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains("count keys instead, with --keys FILE");
+    }
+
+    @Test
     void keysAreCountedForModuliNearTheSpace() {
         CommandRun run = CommandRun.of(
                 "plan",

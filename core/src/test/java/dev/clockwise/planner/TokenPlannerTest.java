@@ -11,8 +11,6 @@ import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.hash.HashFunction;
-import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.Property;
 import java.math.BigInteger;
@@ -236,7 +234,7 @@ class TokenPlannerTest {
     /** A ring of another system: 32 bits, and as uneven as chance made it. */
     @Test
     void unchangedNodesOfAnAdoptedRingExchangeNothing() {
-        RingRule rule = RingRule.TOKENS.withKeyHash(PositionHash.of(HashFunction.CRC32, Space.bits(32)));
+        RingRule rule = RingRule.NATIVE.withSpace(Space.bits(32)).withGivenPoints();
         Property.check("changes of an adopted ring", 5, random -> {
             Topology topology = Topology.of(rule, List.of());
             for (int i = 0; i < 12; i++) {

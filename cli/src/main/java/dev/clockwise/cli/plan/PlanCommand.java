@@ -238,13 +238,15 @@ public final class PlanCommand implements Callable<Integer> {
         return documents.isEmpty() ? edit.of(before, topology.placementAfter(), terminal) : read(documents.get(1));
     }
 
-    /**
-     * The most exact movement that can be had: exact on one key hash, expected on two, counted where too many flows.
-     */
+    /** The movement by the best method. */
     private static Movement movement(Placement before, Placement after, @Nullable KeyCounts counts) {
         if (counts != null && Movement.bestMethod(before, after) == Method.COUNTED) {
             return counts.movement();
         }
-        return Movement.of(before, after);
+        try {
+            return Movement.of(before, after);
+        } catch (IllegalArgumentException mustCount) {
+            throw new IllegalArgumentException(mustCount.getMessage() + ", with --keys FILE", mustCount);
+        }
     }
 }
