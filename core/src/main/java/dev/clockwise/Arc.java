@@ -1,8 +1,8 @@
 package dev.clockwise;
 
 /**
- * A span of positions whose owner before and after is the same throughout. Where {@code from} is the greater, the span
- * wraps past the end of the space.
+ * Neighbouring positions with one owner before a change and one owner after it. Where {@code from} is the greater,
+ * the arc wraps past the end of the space.
  *
  * @param from the first position, inclusive
  * @param to the last position, inclusive

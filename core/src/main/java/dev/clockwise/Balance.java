@@ -1,6 +1,6 @@
 package dev.clockwise;
 
-import dev.clockwise.placement.Odds;
+import dev.clockwise.placement.ExpectedOwnership;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * How the shares of the nodes compare with what their weights ask for.
  *
- * <p>{@link Method#EXACT} over the key hash's range, {@link Method#EXPECTED} where only the odds are known, or {@link
+ * <p>{@link Method#EXACT} over the key hash's range, {@link Method#EXPECTED} where a placement has no cells, or {@link
  * Method#COUNTED} over the user's keys. Immutable and safe for any thread.
  */
 public final class Balance {
@@ -40,11 +40,11 @@ public final class Balance {
     }
 
     /**
-     * The balance of a placement over all keys: {@link Method#EXACT}, or {@link Method#EXPECTED} where no more than the
-     * odds are known ({@link Odds}), which are what theory gives and no measure of this placement's luck. O(points).
+     * The balance of a placement over all keys: {@link Method#EXACT}, or {@link Method#EXPECTED} where it has no cells
+     * ({@link ExpectedOwnership}). Expected shares come from theory; they do not measure this placement. O(points).
      */
     public static Balance of(Placement placement) {
-        Method method = placement.ownership() instanceof Odds ? Method.EXPECTED : Method.EXACT;
+        Method method = placement.ownership() instanceof ExpectedOwnership ? Method.EXPECTED : Method.EXACT;
         return of(placement, method, Shares.of(placement));
     }
 

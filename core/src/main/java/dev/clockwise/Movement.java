@@ -5,7 +5,7 @@ import dev.clockwise.movement.ExactMovement;
 import dev.clockwise.movement.ExpectedMovement;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -139,7 +139,7 @@ public final class Movement {
     }
 
     private static boolean haveArcs(Placement before, Placement after) {
-        return before.ownership() instanceof Spans && after.ownership() instanceof Spans;
+        return before.ownership() instanceof Arcs && after.ownership() instanceof Arcs;
     }
 
     private static long pairs(Placement before, Placement after) {
@@ -233,7 +233,7 @@ public final class Movement {
 
     private static boolean hasPointsOfTheUser(Placement placement) {
         PlacementRule rule = placement.topology().rule();
-        return rule.givenPoints().isPresent() && !rule.isPlanned();
+        return rule.spaceOfGivenPoints().isPresent() && !rule.isPlanned();
     }
 
     private static Optional<Node> asked(Placement placement, String id, boolean withPoints, boolean withAttributes) {

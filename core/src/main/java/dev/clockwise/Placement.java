@@ -193,9 +193,9 @@ public interface Placement {
      * Node[])} into an array of that length then reads it and walks nowhere. Other lists are worked out as before.
      *
      * <p>O(cells) lists to build; beside this placement 2 bytes a copy and cell, 4 over more than 65,535 nodes, as {@link
-     * #footprint()} then tells. {@link #next} keeps lists too.
+     * #footprint()} then tells. {@link #changedTo} keeps lists too.
      *
-     * @throws UnsupportedOperationException if the placement has no cells ({@link dev.clockwise.placement.Odds})
+     * @throws UnsupportedOperationException if the placement has no cells ({@link dev.clockwise.placement.ExpectedOwnership})
      * @throws IllegalArgumentException if {@code copies} is below 1
      */
     default Placement withLists(int copies) {
@@ -230,21 +230,21 @@ public interface Placement {
 
     /** The placement with one more node; see {@link Topology#plus}. */
     default Placement plus(Node node) {
-        return next(topology().plus(node));
+        return changedTo(topology().plus(node));
     }
 
     /** The placement without the node of that id; see {@link Topology#minus}. */
     default Placement minus(String id) {
-        return next(topology().minus(id));
+        return changedTo(topology().minus(id));
     }
 
     /** The placement with a node changed; see {@link Topology#with}. */
     default Placement with(Node node) {
-        return next(topology().with(node));
+        return changedTo(topology().with(node));
     }
 
     /** The placement of another topology; faster than {@link #of} where the rule can patch this one. */
-    default Placement next(Topology topology) {
+    default Placement changedTo(Topology topology) {
         return topology.rule().patch(this, topology);
     }
 }

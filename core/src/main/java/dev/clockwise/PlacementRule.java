@@ -13,41 +13,39 @@ public interface PlacementRule {
     /** The word that documents use for this kind, such as {@code ring}. */
     String type();
 
-    /** Every option that decides where a key goes, as {@code name=value} in a fixed order: what fingerprints cover. */
+    /** The options that decide where a key goes, as {@code name=value} in a fixed order. Fingerprints cover them. */
     List<String> canonical();
 
-    /** Every option, those that decide no owner (such as a cap) included: what the fingerprint of a document covers. */
-    default List<String> options() {
+    /** {@link #canonical} plus the options that decide no owner, such as a cap. The document fingerprint covers them. */
+    default List<String> allOptions() {
         return canonical();
     }
 
     /**
      * The space in which each node names its own points ({@link Node#points()}); empty where the rule makes its own.
      */
-    default Optional<Space> givenPoints() {
+    default Optional<Space> spaceOfGivenPoints() {
         return Optional.empty();
     }
 
     /**
-     * The names of the {@linkplain Node#attribute attributes} that a document may give the nodes of this rule, as it
-     * reads them; none for native placements, which know a node by its id alone.
+     * The names of the {@linkplain Node#attribute attributes} that this rule reads. Most native rules read none.
      */
     default List<String> attributes() {
         return List.of();
     }
 
     /**
-     * The rule as data that places the nodes of {@code topology}: this one, unless it is a name for another or chooses
-     * among several, as a dialect does.
+     * The rule that does the work for {@code topology}. Most rules answer with themselves. A dialect answers with the
+     * ring, table or ranking that it stands for.
      */
-    default PlacementRule form(Topology topology) {
+    default PlacementRule resolve(Topology topology) {
         return this;
     }
 
     /**
-     * Whether a planner makes the points that nodes name, so that they are its answer to the nodes, weights and zones
-     * that are asked for, and nothing asked for themselves. {@code Planner.of} has a planner for these rules, and for
-     * rings of given points that were adopted or made by hand, whose points are asked for.
+     * Whether a planner chooses the points of the nodes, and not the user. Then a node with other points counts as
+     * unchanged in a {@link Movement}.
      */
     default boolean isPlanned() {
         return false;
@@ -59,6 +57,15 @@ public interface PlacementRule {
      * @throws IllegalArgumentException if this rule cannot place these nodes
      */
     Footprint footprint(Topology topology);
+
+    /**
+     * Refuses a topology that this rule cannot place. Builds nothing.
+     *
+     * @throws IllegalArgumentException as {@link #place}
+     */
+    default void check(Topology topology) {
+        Footprint unused = footprint(topology);
+    }
 
     /**
      * Builds the placement of {@code topology}.

@@ -1,11 +1,11 @@
 package dev.clockwise;
 
 import dev.clockwise.placement.KeyMeasure;
-import dev.clockwise.placement.Odds;
+import dev.clockwise.placement.ExpectedOwnership;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.Residues;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The share of each node: summed over the cells that it owns, or by the odds. */
+/** The share of each node: summed over the cells that it owns, or as theory expects. */
 final class Shares {
 
     private Shares() {}
@@ -21,8 +21,8 @@ final class Shares {
     /** The share of each active node, by id. O(cells). */
     static Map<String, Share> of(Placement placement) {
         Ownership ownership = placement.ownership();
-        List<Share> shares = ownership instanceof Odds odds
-                ? odds.shares()
+        List<Share> shares = ownership instanceof ExpectedOwnership expected
+                ? expected.shares()
                 : measured((Partition) ownership, KeyMeasure.of(placement.keyHash()));
         Map<String, Share> byId = new HashMap<>();
         for (int i = 0; i < shares.size(); i++) {
@@ -35,24 +35,24 @@ final class Shares {
         int nodes = partition.nodes().size();
         KeyMeasure.Tally[] tallies =
                 IntStream.rangeClosed(0, nodes).mapToObj(i -> measure.tally()).toArray(KeyMeasure.Tally[]::new);
-        if (partition instanceof Spans spans) {
-            addSpans(spans, tallies);
+        if (partition instanceof Arcs arcs) {
+            addArcs(arcs, tallies);
         } else if (partition instanceof Residues residues) {
             addResidues(residues, measure, tallies);
         }
         return Arrays.stream(tallies, 0, nodes).map(KeyMeasure.Tally::share).toList();
     }
 
-    private static void addSpans(Spans spans, KeyMeasure.Tally[] tallies) {
-        for (int cell = 0; cell < spans.cells(); cell++) {
-            tallies[spans.ownerNumber(cell)].add(
-                    spans.start(cell), spans.end(cell));
+    private static void addArcs(Arcs arcs, KeyMeasure.Tally[] tallies) {
+        for (int cell = 0; cell < arcs.cells(); cell++) {
+            tallies[arcs.ownerNumber(cell)].add(
+                    arcs.start(cell), arcs.end(cell));
         }
     }
 
     private static void addResidues(Residues residues, KeyMeasure measure, KeyMeasure.Tally[] tallies) {
         List<BigInteger> all = residues.countsBelow(residues.space().size());
-        List<BigInteger> below = residues.countsBelow(measure.heavier());
+        List<BigInteger> below = residues.countsBelow(measure.extraValues());
         for (int owner = 0; owner < tallies.length; owner++) {
             tallies[owner].add(all.get(owner), below.get(owner));
         }

@@ -198,7 +198,7 @@ public final class Topology {
      * O(nodes).
      */
     public Fingerprint documentFingerprint() {
-        Fingerprint.Fields fields = ruleFields("clockwise-document-1", rule.options());
+        Fingerprint.Fields fields = ruleFields("clockwise-document-1", rule.allOptions());
         for (Node node : nodes) {
             placedFields(fields, node).add(node.address());
         }

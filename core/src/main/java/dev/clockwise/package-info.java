@@ -1,13 +1,16 @@
 /**
  * Consistent hashing: which node owns a key, and exactly what moves when the nodes change.
  *
- * <p>A newcomer needs five types. A {@link dev.clockwise.Node} is a named place for keys; a {@link
- * dev.clockwise.Topology} is an immutable set of nodes with the rule that places keys on them; a {@link
- * dev.clockwise.Placement} answers owner and preference list for any key; a {@link dev.clockwise.Movement} is the exact
- * difference of two placements; a {@link dev.clockwise.Balance} is the exact share of each node.
+ * <ul>
+ *   <li>A {@link dev.clockwise.Topology} is a set of {@linkplain dev.clockwise.Node nodes} with a rule.
+ *   <li>A {@link dev.clockwise.Placement} finds the owner of a key. The code is {@code PositionPlacement.owner} in the
+ *       package {@code placement}. The package {@code hash} turns the key into a position.
+ *   <li>A {@link dev.clockwise.Movement} tells what a change moves. The package {@code movement} computes it.
+ *   <li>A {@link dev.clockwise.Balance} tells the share of each node.
+ *   <li>The package {@code planner} chooses tokens and slots. The package {@code load} caps the load of a node.
+ * </ul>
  *
- * <p>Everything here is immutable and safe for use by any number of threads. Nothing here does I/O, starts a thread or
- * reads a clock.
+ * <p>All types here but the counters of keys are immutable. Nothing does I/O, starts a thread or reads a clock.
  */
 @NullMarked
 package dev.clockwise;

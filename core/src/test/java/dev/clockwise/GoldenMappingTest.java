@@ -180,7 +180,7 @@ class GoldenMappingTest {
         }
 
         Topology topology(PlacementRule rule, List<Node> nodes) {
-            return rule.givenPoints()
+            return rule.spaceOfGivenPoints()
                     .map(space -> IntStream.range(0, nodes.size())
                             .mapToObj(i -> nodes.get(i).withPoints(points(space, i, nodes.size())))
                             .toList())

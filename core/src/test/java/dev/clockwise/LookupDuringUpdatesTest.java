@@ -47,7 +47,7 @@ class LookupDuringUpdatesTest {
             for (int update = 0; update < UPDATES; update++) {
                 Topology next = changed(published.topology(), update, random);
                 history.put(next.epoch(), next);
-                published = published.next(next);
+                published = published.changedTo(next);
             }
             done = true;
             Map<Long, Placement> built = new HashMap<>();

@@ -221,7 +221,7 @@ class MovementTest {
             Movement movement = Movement.between(before, after);
             assertThat(movement.method()).isEqualTo(Method.EXACT);
             assertThat(movement.flows())
-                    .extracting(flow -> flow.from().id() + flow.to().id() + " " + flow.share())
+                    .extracting(flow -> flow.from().id() + flow.to().id() + " " + flow.share().toFraction())
                     .containsExactly("ba " + ((1L << 52) - (1L << 40)) + "/18446744073709551616");
         }
 

@@ -3,7 +3,7 @@ package dev.clockwise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.Arcs;
+import dev.clockwise.placement.RingArcs;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -161,7 +161,7 @@ class NativeSpreadTest {
 
         /** The lengths of the arcs as fractions of the space; the one that wraps is in two pieces, left out. */
         private double[] lengths() {
-            Arcs arcs = (Arcs) ring().ownership();
+            RingArcs arcs = (RingArcs) ring().ownership();
             return IntStream.range(1, arcs.cells() - 1)
                     .mapToDouble(cell -> fraction(arcs.end(cell).low() - arcs.start(cell).low()))
                     .toArray();
@@ -191,7 +191,7 @@ class NativeSpreadTest {
     @ParameterizedTest
     @EnumSource
     void pointsFillTheSpaceEvenly(Names names) {
-        Arcs arcs = (Arcs) names.ring().ownership();
+        RingArcs arcs = (RingArcs) names.ring().ownership();
         long[] points =
                 IntStream.range(1, arcs.cells()).mapToLong(cell -> arcs.start(cell).low()).toArray();
         assertChance(gTest(even(256), bytes(points, 56)));
@@ -201,7 +201,7 @@ class NativeSpreadTest {
     @ParameterizedTest
     @EnumSource
     void neighboursAreChosenByChance(Names names) {
-        Arcs arcs = (Arcs) names.ring().ownership();
+        RingArcs arcs = (RingArcs) names.ring().ownership();
         long[] steps = new long[20];
         for (int cell = 1; cell + 1 < arcs.cells(); cell++) {
             steps[Math.floorMod(arcs.ownerNumber(cell + 1) - arcs.ownerNumber(cell), 200) / 10]++;

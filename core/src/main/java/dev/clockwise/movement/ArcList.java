@@ -5,7 +5,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.placement.Partition;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.RandomAccess;
@@ -31,7 +31,7 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     }
 
     /** The arcs of the movement from {@code before} to {@code after}. O(cells of both). */
-    static ArcList of(Spans before, Spans after) {
+    static ArcList of(Arcs before, Arcs after) {
         ArcList list = new ArcList(before, after);
         ArcSweep.forEach(
                 before,

@@ -1,12 +1,12 @@
 package dev.clockwise.movement;
 
 import dev.clockwise.Position;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 
-/** Walks two sets of arcs over one space side by side, span by span. */
+/** Walks two sets of arcs over one space side by side, arc by arc. */
 public final class ArcSweep {
 
-    /** Takes the spans on which both sides keep to one cell, in the order of positions; ends are inclusive. */
+    /** Takes the arcs on which both sides keep to one cell, in the order of positions; ends are inclusive. */
     public interface Visitor {
         /** Takes one piece of the space, and the cell of each side that holds it. */
         void visit(int cellBefore, int cellAfter, Position from, Position to);
@@ -14,8 +14,8 @@ public final class ArcSweep {
 
     private ArcSweep() {}
 
-    /** Visits every span. O(cells of both). */
-    public static void forEach(Spans before, Spans after, Visitor visitor) {
+    /** Visits every arc. O(cells of both). */
+    public static void forEach(Arcs before, Arcs after, Visitor visitor) {
         int cellBefore = 0;
         int cellAfter = 0;
         Position from = Position.of(0);

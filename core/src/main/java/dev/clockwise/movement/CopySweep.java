@@ -8,7 +8,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.KeyMeasure.Tally;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,8 +33,8 @@ public final class CopySweep {
 
     /** The copies that move. Both placements must have arcs, and the same key hash. */
     public static CopyMovement of(Placement before, Placement after, int copies) {
-        Spans was = (Spans) before.ownership();
-        Spans is = (Spans) after.ownership();
+        Arcs was = (Arcs) before.ownership();
+        Arcs is = (Arcs) after.ownership();
         CopySweep sweep = new CopySweep(after);
         ArcSweep.forEach(was, is, (cellBefore, cellAfter, from, to) -> sweep.add(new CopyArc(
                 from,

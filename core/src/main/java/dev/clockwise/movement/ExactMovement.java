@@ -6,7 +6,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.placement.KeyMeasure;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,13 +33,13 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
 
     /** The movement between two placements for which {@code Movement.isExact} holds. */
     public static ExactMovement of(Placement before, Placement after) {
-        if (before.ownership() instanceof Spans from && after.ownership() instanceof Spans to) {
+        if (before.ownership() instanceof Arcs from && after.ownership() instanceof Arcs to) {
             return between(from, to, KeyMeasure.of(before.keyHash()));
         }
         return new ExactMovement(new PeriodWalk(before, after).flows(), List.of());
     }
 
-    private static ExactMovement between(Spans before, Spans after, KeyMeasure measure) {
+    private static ExactMovement between(Arcs before, Arcs after, KeyMeasure measure) {
         ArcList arcs = ArcList.of(before, after);
         Map<Long, KeyMeasure.Tally> tallies = new HashMap<>();
         long width = after.nodes().size() + 1L;

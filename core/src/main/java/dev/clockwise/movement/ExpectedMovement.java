@@ -6,9 +6,9 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.placement.Partition;
-import dev.clockwise.placement.RankedOdds;
+import dev.clockwise.placement.RankedOwnership;
 import dev.clockwise.placement.Ranking;
-import dev.clockwise.placement.RendezvousOdds;
+import dev.clockwise.placement.RendezvousOwnership;
 import dev.clockwise.placement.Residues;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -49,10 +49,10 @@ public final class ExpectedMovement {
         if (apart) {
             return independent(before, after);
         }
-        if (before.ownership() instanceof RendezvousOdds from && after.ownership() instanceof RendezvousOdds to) {
+        if (before.ownership() instanceof RendezvousOwnership from && after.ownership() instanceof RendezvousOwnership to) {
             return new RendezvousFlows(from, to).flows();
         }
-        if (before.ownership() instanceof RankedOdds from && after.ownership() instanceof RankedOdds to) {
+        if (before.ownership() instanceof RankedOwnership from && after.ownership() instanceof RankedOwnership to) {
             return from.kind() == Ranking.Kind.DRAW
                     ? new RendezvousFlows(from.nodes(), from::weight, to.nodes(), to::weight).flows()
                     : numbered(from.listed(), to.listed());
@@ -62,8 +62,8 @@ public final class ExpectedMovement {
 
     /** Whether the two are ranked alike, or not both by another system's ranking. */
     private static boolean sameRanking(Placement before, Placement after) {
-        return !(before.ownership() instanceof RankedOdds from)
-                || !(after.ownership() instanceof RankedOdds to)
+        return !(before.ownership() instanceof RankedOwnership from)
+                || !(after.ownership() instanceof RankedOwnership to)
                 || from.ranking().equals(to.ranking());
     }
 

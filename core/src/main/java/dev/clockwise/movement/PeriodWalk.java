@@ -64,7 +64,7 @@ final class PeriodWalk {
     private Share[] shares(int groups, IntBinaryOperator groupOf) {
         long[] once = walk(period, groups, groupOf);
         IntFunction<BigInteger> all = below(before.space().size(), once, groupOf);
-        IntFunction<BigInteger> heavier = below(measure.heavier(), once, groupOf);
+        IntFunction<BigInteger> heavier = below(measure.extraValues(), once, groupOf);
         Share[] shares = new Share[groups];
         for (int group = 0; group < groups; group++) {
             KeyMeasure.Tally tally = measure.tally();

@@ -3,7 +3,7 @@ package dev.clockwise.movement;
 import dev.clockwise.Flow;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
-import dev.clockwise.placement.RendezvousOdds;
+import dev.clockwise.placement.RendezvousOwnership;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class RendezvousFlows {
     private final List<BigInteger> before = new ArrayList<>();
     private final List<BigInteger> after = new ArrayList<>();
 
-    RendezvousFlows(RendezvousOdds from, RendezvousOdds to) {
+    RendezvousFlows(RendezvousOwnership from, RendezvousOwnership to) {
         this(from.nodes(), from::weight, to.nodes(), to::weight);
     }
 

@@ -17,17 +17,17 @@ final class ArcCompiler {
 
     private final Space space;
     private final Boundary boundary;
-    private final Points points;
+    private final RingPoints points;
     private final Positions starts;
 
-    /** The point behind each entry of the {@link Arcs}. */
+    /** The point behind each entry of the {@link RingArcs}. */
     private final int[] entries;
 
     private final List<Loser> losers = new ArrayList<>();
     private int cells;
 
     /** The compiler of at least one point. */
-    ArcCompiler(RingRule rule, Points points) {
+    ArcCompiler(RingRule rule, RingPoints points) {
         this.space = rule.keyHash().space();
         this.boundary = rule.boundary();
         this.points = points;
@@ -35,7 +35,7 @@ final class ArcCompiler {
         entries = new int[points.count() + 1];
     }
 
-    Arcs compile(Members members) {
+    RingArcs compile(ActiveNodes members) {
         switch (boundary) {
             case AT_OR_BEFORE -> addCellsFromPoints();
             case NEAREST -> NearestArcs.of(space, points).forEach(this::addCell);
@@ -51,7 +51,7 @@ final class ArcCompiler {
         }
         int[] owners = new int[entries.length];
         Arrays.setAll(owners, entry -> points.owner(entries[entry]));
-        return new Arcs(space, members, starts, owners, cells, losers.size(), down);
+        return new RingArcs(space, members, starts, owners, cells, losers.size(), down);
     }
 
     /** The rank of the point behind an entry of the compiled arcs. */

@@ -49,20 +49,20 @@ public record JumpRule(PositionHash keyHash) implements PlacementRule {
     }
 
     @Override
-    public PlacementRule form(Topology topology) {
+    public PlacementRule resolve(Topology topology) {
         return new RankedRule(keyHash, new JumpRanking());
     }
 
     @Override
     public Footprint footprint(Topology topology) {
         Listing.requireDistinct(topology);
-        return form(topology).footprint(topology);
+        return resolve(topology).footprint(topology);
     }
 
     @Override
     public Placement place(Topology topology) {
         Listing.requireDistinct(topology);
-        return form(topology).place(topology);
+        return resolve(topology).place(topology);
     }
 
     @Override

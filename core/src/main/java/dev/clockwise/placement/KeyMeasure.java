@@ -18,11 +18,11 @@ public final class KeyMeasure {
     private final BigInteger perPosition;
     private final BigInteger whole;
     /** Positions below this get one value more. */
-    private final BigInteger heavier;
+    private final BigInteger extraValues;
 
-    private KeyMeasure(BigInteger perPosition, BigInteger heavier, BigInteger whole) {
+    private KeyMeasure(BigInteger perPosition, BigInteger extraValues, BigInteger whole) {
         this.perPosition = perPosition;
-        this.heavier = heavier;
+        this.extraValues = extraValues;
         this.whole = whole;
     }
 
@@ -35,14 +35,14 @@ public final class KeyMeasure {
                 : new KeyMeasure(division[0], division[1], keyHash.range());
     }
 
-    /** The share of a set of {@code positions} positions, of which {@code below} lie below {@link #heavier()}. */
+    /** The share of a set of {@code positions} positions, of which {@code below} lie below {@link #extraValues()}. */
     Share share(BigInteger positions, BigInteger below) {
         return Share.of(positions.multiply(perPosition).add(below), whole);
     }
 
-    /** Positions below this one are hit by one hash value more than the others; 0 where all are alike. */
-    public BigInteger heavier() {
-        return heavier;
+    /** H mod M: the values left after the last whole round. Each position below this number gets one of them. */
+    public BigInteger extraValues() {
+        return extraValues;
     }
 
     /** An empty sum of arcs. */
@@ -60,15 +60,15 @@ public final class KeyMeasure {
         /** Adds the positions from {@code from} to {@code to}, both inclusive. */
         public void add(Position from, Position to) {
             all.add(from, to);
-            if (heavier.signum() != 0) {
-                Position last = Position.of(heavier).previous();
+            if (extraValues.signum() != 0) {
+                Position last = Position.of(extraValues).previous();
                 if (from.compareTo(last) <= 0) {
                     below.add(from, to.compareTo(last) <= 0 ? to : last);
                 }
             }
         }
 
-        /** Adds {@code positions} positions, of which {@code positionsBelow} lie below {@link KeyMeasure#heavier()}. */
+        /** Adds {@code positions} positions, of which {@code positionsBelow} lie below {@link KeyMeasure#extraValues()}. */
         public void add(BigInteger positions, BigInteger positionsBelow) {
             counted = counted.add(positions);
             countedBelow = countedBelow.add(positionsBelow);

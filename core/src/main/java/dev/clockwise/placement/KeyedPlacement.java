@@ -10,7 +10,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 
 /** A placement in which the whole key decides: what is asked of positions alone throws. */
-record KeyedPlacement(Topology topology, PositionHash keyHash, RankedOdds ownership, Footprint footprint)
+record KeyedPlacement(Topology topology, PositionHash keyHash, RankedOwnership ownership, Footprint footprint)
         implements Placement {
 
     @Override

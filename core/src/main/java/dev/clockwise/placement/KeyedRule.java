@@ -45,9 +45,9 @@ public record KeyedRule(PositionHash scoreHash, Ranking ranking) implements Plac
 
     @Override
     public Placement place(Topology topology) {
-        RankedOdds odds =
-                new RankedOdds(scoreHash.space(), new Members(topology), Listing.active(topology), ranking, true);
-        return new KeyedPlacement(topology, scoreHash, odds, footprint(topology));
+        RankedOwnership expected =
+                new RankedOwnership(scoreHash.space(), new ActiveNodes(topology), Listing.active(topology), ranking, true);
+        return new KeyedPlacement(topology, scoreHash, expected, footprint(topology));
     }
 
     @Override

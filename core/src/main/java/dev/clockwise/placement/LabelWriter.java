@@ -3,9 +3,8 @@ package dev.clockwise.placement;
 import java.util.List;
 
 /**
- * Writes one node's labels into one array, in slots that the text before the first number never leaves. There are
- * several slots, for a label is hashed faster when it was written some time ago: a hash reads words of bytes, and those
- * that are still on their way to memory one by one have to be waited for. Not safe for several threads.
+ * Writes the labels of one node into the slots of one array. The text before the first number is written once. Labels
+ * are written ahead, because a hash must wait for bytes that were only just written. Not safe for several threads.
  */
 final class LabelWriter {
 

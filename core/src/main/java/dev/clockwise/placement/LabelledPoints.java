@@ -64,23 +64,23 @@ record LabelledPoints(PositionHash hash, int perLabel, LabelTemplate label, int 
     public Maker maker(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
         BigDecimal total = active.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
-        return new LabelMaker(label.speller(topology), new PointCount.Fleet(points, perLabel, total, active.size()));
+        return new LabelMaker(label.speller(topology), new PointCount.Totals(points, perLabel, total, active.size()));
     }
 
     /** Makes points from labels, which it spells one after the other. */
     private final class LabelMaker implements Maker {
         private final LabelTemplate.Speller speller;
-        private final PointCount.Fleet fleet;
+        private final PointCount.Totals totals;
         private final Map<BigDecimal, Long> counts = new HashMap<>();
 
-        LabelMaker(LabelTemplate.Speller speller, PointCount.Fleet fleet) {
+        LabelMaker(LabelTemplate.Speller speller, PointCount.Totals totals) {
             this.speller = speller;
-            this.fleet = fleet;
+            this.totals = totals;
         }
 
         @Override
         public long count(Node node) {
-            long points = counts.computeIfAbsent(node.weight(), weight -> count.of(fleet, weight));
+            long points = counts.computeIfAbsent(node.weight(), weight -> count.of(totals, weight));
             if (label.canLack()) {
                 LabelWriter unused = speller.writer(node, 1); // refuses a node that lacks what it asks for
             }

@@ -72,7 +72,7 @@ public final class Listing {
      *
      * @throws IllegalArgumentException as {@link #of}
      */
-    public static int next(Topology topology) {
+    private static int next(Topology topology) {
         return topology.nodes().stream()
                         .mapToInt(Listing::order)
                         .filter(order -> order < LAST)

@@ -89,7 +89,7 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
 
     @Override
     public Footprint footprint(Topology topology) {
-        long active = Members.activeIn(topology);
+        long active = ActiveNodes.activeIn(topology);
         if (active > table) {
             throw new IllegalArgumentException("nodes must be at most the entries of maglev's table (was " + active
                     + ", entries " + table + "): take a larger prime, at least 100 × the nodes; nothing was built");
@@ -102,7 +102,7 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        Members members = new Members(topology);
+        ActiveNodes members = new ActiveNodes(topology);
         Residues residues = members.count() < 2
                 ? ResidueRuns.whole(keyHash.space(), members)
                 : new ResidueTable(keyHash.space(), members, MaglevTable.of(members.active(), table));

@@ -62,7 +62,7 @@ final class MaglevTable {
         int[] owners = new int[entries];
         Arrays.fill(owners, FREE);
         int[] preferred = offsets.clone();
-        Turns turns = new Turns(weights, entries);
+        WeightedTurns turns = new WeightedTurns(weights, entries);
         for (int taken = 0; taken < entries; taken++) {
             int node = turns.next();
             int entry = preferred[node];

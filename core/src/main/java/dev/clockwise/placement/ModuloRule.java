@@ -43,7 +43,7 @@ public record ModuloRule(PositionHash keyHash) implements PlacementRule {
 
     @Override
     public Placement place(Topology topology) {
-        Members members = new Members(topology);
+        ActiveNodes members = new ActiveNodes(topology);
         ResidueRuns residues = new ResidueRuns(keyHash.space(), members, firstResidues(members.active()));
         return new PositionPlacement(topology, keyHash, residues, footprint(topology), Walk.ofModulo(residues));
     }

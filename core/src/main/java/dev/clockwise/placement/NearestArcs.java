@@ -13,15 +13,15 @@ final class NearestArcs {
     record Cell(BigInteger start, int point, List<Integer> losers) {}
 
     private final Space space;
-    private final Points points;
+    private final RingPoints points;
 
-    private NearestArcs(Space space, Points points) {
+    private NearestArcs(Space space, RingPoints points) {
         this.space = space;
         this.points = points;
     }
 
     /** The cells of at least one point, from position 0 on. */
-    static List<Cell> of(Space space, Points points) {
+    static List<Cell> of(Space space, RingPoints points) {
         List<Cell> arcs = new NearestArcs(space, points).arcs();
         int lowest = 0;
         for (int i = 1; i < arcs.size(); i++) {

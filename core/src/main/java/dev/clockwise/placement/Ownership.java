@@ -8,11 +8,11 @@ import java.util.List;
 
 /**
  * Who owns which positions of a space, and how well that is known: position by position in numbered cells ({@link
- * Partition}), or only by what theory expects ({@link Odds}).
+ * Partition}), or only by what theory expects ({@link ExpectedOwnership}).
  *
  * <p>This is what lookup, balance and movement see of any placement. Immutable and safe for any thread.
  */
-public sealed interface Ownership permits Partition, Odds {
+public sealed interface Ownership permits Partition, ExpectedOwnership {
 
     /** The space that is owned. */
     Space space();

@@ -8,10 +8,10 @@ import dev.clockwise.PreferenceList;
  * Which positions of a space each node owns, exactly: numbered cells that cover the space, each with one owner and one
  * preference list.
  *
- * <p>Cells are spans of neighbouring positions ({@link Spans}) or classes of positions modulo a number ({@link
+ * <p>Cells are neighbouring positions ({@link Arcs}) or classes of positions modulo a number ({@link
  * Residues}). Immutable and safe for any thread.
  */
-public sealed interface Partition extends Ownership permits Spans, Residues {
+public sealed interface Partition extends Ownership permits Arcs, Residues {
 
     /** How many cells there are; they are numbered from 0. At least one. */
     int cells();

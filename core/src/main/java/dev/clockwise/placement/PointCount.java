@@ -19,7 +19,7 @@ public interface PointCount {
      * @param total the sum of the weights of the active nodes
      * @param nodes how many active nodes there are
      */
-    record Fleet(int points, int perLabel, BigDecimal total, int nodes) {
+    record Totals(int points, int perLabel, BigDecimal total, int nodes) {
 
         /** How many labels give that many points. */
         public int labels() {
@@ -28,7 +28,7 @@ public interface PointCount {
     }
 
     /** How many points an active node of that weight has. */
-    long of(Fleet fleet, BigDecimal weight);
+    long of(Totals totals, BigDecimal weight);
 
     /**
      * Whether a node's number is its part of that of all nodes together, so that it changes with the others; else it

@@ -126,8 +126,8 @@ final class PositionPlacement implements Placement {
     }
 
     @Override
-    public Placement next(Topology changed) {
-        Placement next = Placement.super.next(changed);
+    public Placement changedTo(Topology changed) {
+        Placement next = Placement.super.changedTo(changed);
         return lists == null ? next : next.withLists(lists.copies());
     }
 

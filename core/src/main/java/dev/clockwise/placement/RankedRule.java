@@ -40,16 +40,16 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
         List<Node> listed = Listing.active(topology);
         listed.forEach(ranking::weight);
         Ranking.Ranker unused = ranking.ranker(listed); // refuses what cannot be ranked
-        long active = Members.activeIn(topology);
+        long active = ActiveNodes.activeIn(topology);
         return new Footprint(active, Footprint.array(active, Integer.BYTES));
     }
 
     @Override
     public Placement place(Topology topology) {
-        Members members = new Members(topology);
-        RankedOdds odds = new RankedOdds(keyHash.space(), members, Listing.active(topology), ranking, false);
-        Walk walk = new Walk("the node that ranks first for it", position -> odds.places(position.low(), new byte[0]));
-        return new PositionPlacement(topology, keyHash, odds, footprint(topology), walk);
+        ActiveNodes members = new ActiveNodes(topology);
+        RankedOwnership expected = new RankedOwnership(keyHash.space(), members, Listing.active(topology), ranking, false);
+        Walk walk = new Walk("the node that ranks first for it", position -> expected.places(position.low(), new byte[0]));
+        return new PositionPlacement(topology, keyHash, expected, footprint(topology), walk);
     }
 
     @Override

@@ -12,8 +12,8 @@ import java.util.List;
  * Weighted rendezvous hashing: each node draws a number for the key's position, and the best draw for its weight wins.
  *
  * <p>Even to within chance: each key falls to a node with a probability of its weight's part, independently of other
- * keys, so a node's share of the space is its weight's part but for the error of integer logarithms ({@link
- * Odds#error()}). Moves the minimum for any change of nodes and weights. Costs a draw a node at each lookup, so it is
+ * keys, so a node's share of the space is its weight's part but for the error of integer logarithms.
+ * Moves the minimum for any change of nodes and weights. Costs a draw a node at each lookup, so it is
  * for few nodes; {@link SlotsRule} keeps the answers in a table. Specified in {@code docs/formats/slots-v1.md}. Thaler
  * and Ravishankar, IEEE/ACM ToN 1998, DOI 10.1109/90.663936. Immutable and safe for any thread.
  *
@@ -52,16 +52,16 @@ public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
 
     @Override
     public Footprint footprint(Topology topology) {
-        long active = Members.activeIn(topology);
+        long active = ActiveNodes.activeIn(topology);
         return new Footprint(active, Scores.bytes(active));
     }
 
     @Override
     public Placement place(Topology topology) {
-        Members members = new Members(topology);
-        RendezvousOdds odds = new RendezvousOdds(keyHash.space(), members);
+        ActiveNodes members = new ActiveNodes(topology);
+        RendezvousOwnership expected = new RendezvousOwnership(keyHash.space(), members);
         Walk walk = new Walk("the node of the best draw for it", position -> Walk.draws(members, position.low(), ""));
-        return new PositionPlacement(topology, keyHash, odds, footprint(topology), walk);
+        return new PositionPlacement(topology, keyHash, expected, footprint(topology), walk);
     }
 
     @Override

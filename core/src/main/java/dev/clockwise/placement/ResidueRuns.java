@@ -16,13 +16,13 @@ import java.util.List;
 public final class ResidueRuns implements Residues {
 
     private final Space space;
-    private final Members members;
+    private final ActiveNodes members;
     /** First residue of each cell, then the number of residues. */
     private final long[] firsts;
 
     private final long modulus;
 
-    ResidueRuns(Space space, Members members, long[] firsts) {
+    ResidueRuns(Space space, ActiveNodes members, long[] firsts) {
         this.space = space;
         this.members = members;
         this.firsts = firsts;
@@ -30,7 +30,7 @@ public final class ResidueRuns implements Residues {
     }
 
     /** All positions, owned by the only active node, or by none. */
-    static ResidueRuns whole(Space space, Members members) {
+    static ResidueRuns whole(Space space, ActiveNodes members) {
         return new ResidueRuns(space, members, members.count() == 0 ? new long[1] : new long[] {0, 1});
     }
 

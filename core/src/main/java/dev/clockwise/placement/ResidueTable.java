@@ -22,14 +22,14 @@ public final class ResidueTable implements Residues {
     private static final int MAX_LOW = 1 << Character.SIZE;
 
     private final Space space;
-    private final Members members;
+    private final ActiveNodes members;
     private final int modulus;
     /** The lower 16 bits of the number of each residue's owner. */
     private final char[] low;
     /** The bits above them, where there are any. */
     private final byte @Nullable [] high;
 
-    ResidueTable(Space space, Members members, int[] owners) {
+    ResidueTable(Space space, ActiveNodes members, int[] owners) {
         this.space = space;
         this.members = members;
         this.modulus = owners.length;

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <p>Immutable and safe for any thread.
  */
-public sealed interface Residues extends Partition, Steps permits ResidueRuns, ResidueTable {
+public sealed interface Residues extends Partition, NodeOrder permits ResidueRuns, ResidueTable {
 
     /** How many residues there are, at least one. */
     long modulus();

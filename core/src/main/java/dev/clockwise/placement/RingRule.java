@@ -227,7 +227,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     }
 
     @Override
-    public Optional<Space> givenPoints() {
+    public Optional<Space> spaceOfGivenPoints() {
         return hasGivenPoints() ? Optional.of(keyHash.space()) : Optional.empty();
     }
 
@@ -243,7 +243,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     }
 
     @Override
-    public List<String> options() {
+    public List<String> allOptions() {
         List<String> options = new ArrayList<>(canonical());
         options.add("max-points=" + maxPoints);
         return options;
@@ -266,14 +266,14 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         int total = countPoints(pointRule.maker(topology), nodes);
         int active = nodes.size();
         if (active < 2) {
-            return Arcs.footprint(keyHash.space(), 0, active);
+            return RingArcs.footprint(keyHash.space(), 0, active);
         }
         if (total == 0) {
             throw new IllegalArgumentException(
                     "a ring must have a point (no active node has weight enough for one): raise the"
                             + " weights or the points; nothing was built");
         }
-        return Arcs.footprint(keyHash.space(), total, active);
+        return RingArcs.footprint(keyHash.space(), total, active);
     }
 
     /** How many points the active nodes have together. Refuses more than the cap. */
@@ -283,7 +283,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
             total = total.add(BigInteger.valueOf(maker.count(node)));
         }
         if (total.compareTo(BigInteger.valueOf(maxPoints)) > 0) {
-            BigInteger bytes = total.multiply(BigInteger.valueOf(Arcs.bytesOfPoint(keyHash.space())));
+            BigInteger bytes = total.multiply(BigInteger.valueOf(RingArcs.bytesOfPoint(keyHash.space())));
             throw new IllegalArgumentException("a ring has at most " + maxPoints + " points (" + total
                     + " were asked for, about " + bytes
                     + " bytes): lower points or weights, or raise maxPoints; nothing was built");
@@ -294,10 +294,10 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        Members members = new Members(topology);
-        Arcs arcs = members.count() < 2
-                ? Arcs.whole(keyHash.space(), members)
-                : new ArcCompiler(this, new Points(this, topology, members)).compile(members);
+        ActiveNodes members = new ActiveNodes(topology);
+        RingArcs arcs = members.count() < 2
+                ? RingArcs.whole(keyHash.space(), members)
+                : new ArcCompiler(this, new RingPoints(this, topology, members)).compile(members);
         return new PositionPlacement(topology, keyHash, arcs, footprint, Walk.ofRing(this, topology, members));
     }
 

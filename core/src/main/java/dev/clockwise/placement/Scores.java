@@ -23,14 +23,14 @@ import java.util.List;
  */
 final class Scores {
 
-    private final Members members;
+    private final ActiveNodes members;
     private final long[] seeds;
     /** Weights in units of 10^-9; at most 10^18. */
     private final long[] weights;
 
     private final boolean alike;
 
-    Scores(Members members) {
+    Scores(ActiveNodes members) {
         this.members = members;
         List<Node> nodes = members.active();
         seeds = new long[nodes.size()];
@@ -137,8 +137,8 @@ final class Scores {
     }
 
     /** The nodes in the order of their rank for a number. */
-    Ranking ranking(long number) {
-        return new Ranking(number);
+    RankOrder ranking(long number) {
+        return new RankOrder(number);
     }
 
     /** The preference list that the ranking for a number gives. O(nodes + copies log nodes) where zones are many. */
@@ -148,7 +148,7 @@ final class Scores {
 
     /** The preference list that starts with {@code owner} and goes on with the others by rank. */
     PreferenceList list(int owner, long number, int copies) {
-        Ranking ranking = ranking(number);
+        RankOrder ranking = ranking(number);
         ranking.promote(owner);
         return members.list(ranking, 0, members.count(), copies);
     }
@@ -157,7 +157,7 @@ final class Scores {
      * The nodes by rank, found as far as they are asked for: a heap that is emptied from the top. O(nodes) to make,
      * O(log nodes) a step. Not safe for several threads.
      */
-    final class Ranking implements Steps {
+    final class RankOrder implements NodeOrder {
         private final long number;
         /** Ranked nodes from the front, the heap of the others behind them. */
         private final int[] heap;
@@ -166,7 +166,7 @@ final class Scores {
         private int found;
         private int left;
 
-        private Ranking(long number) {
+        private RankOrder(long number) {
             this.number = number;
             this.left = seeds.length;
             this.heap = new int[left];

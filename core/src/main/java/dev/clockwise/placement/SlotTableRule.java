@@ -92,7 +92,7 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
 
     /** The numbers of the slots. */
     @Override
-    public Optional<Space> givenPoints() {
+    public Optional<Space> spaceOfGivenPoints() {
         return Optional.of(keyHash.space());
     }
 
@@ -108,27 +108,27 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
      */
     @Override
     public Footprint footprint(Topology topology) {
-        Members members = new Members(topology);
+        ActiveNodes members = new ActiveNodes(topology);
         claims(members);
         return footprint(members);
     }
 
-    private Footprint footprint(Members members) {
+    private Footprint footprint(ActiveNodes members) {
         return members.count() < 2
-                ? Arcs.footprint(keyHash.space(), 0, members.count())
+                ? RingArcs.footprint(keyHash.space(), 0, members.count())
                 : Slots.footprint(slots(), members.count());
     }
 
     @Override
     public Placement place(Topology topology) {
-        Members members = new Members(topology);
+        ActiveNodes members = new ActiveNodes(topology);
         char[] claims = claims(members);
-        Spans spans = members.count() < 2 ? Arcs.whole(keyHash.space(), members) : table(members, claims);
-        Walk walk = Walk.ofSlots(spans, members, 0, "by the table");
-        return new PositionPlacement(topology, keyHash, spans, footprint(members), walk);
+        Arcs arcs = members.count() < 2 ? RingArcs.whole(keyHash.space(), members) : table(members, claims);
+        Walk walk = Walk.ofSlots(arcs, members, 0, "by the table");
+        return new PositionPlacement(topology, keyHash, arcs, footprint(members), walk);
     }
 
-    private Slots table(Members members, char[] claims) {
+    private Slots table(ActiveNodes members, char[] claims) {
         Scores scores = new Scores(members);
         for (int slot = 0; slot < claims.length; slot++) {
             if (claims[slot] == NOBODY) {
@@ -139,7 +139,7 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
     }
 
     /** The number of the node that claims each slot. */
-    private char[] claims(Members members) {
+    private char[] claims(ActiveNodes members) {
         Slots.requireCountable(members.count());
         char[] claims = new char[slots()];
         Arrays.fill(claims, NOBODY);

@@ -14,20 +14,20 @@ import java.util.List;
  * <p>The preference list of a slot is its owner, then the other nodes by {@linkplain Scores rendezvous} for the slot's
  * number, zones spread. Lookup O(1), lists O(nodes); 2 bytes a slot and 16 a node. Immutable and safe for any thread.
  */
-public final class Slots implements Spans {
+public final class Slots implements Arcs {
 
     /** The most nodes that a table tells apart. */
     static final int MAX_NODES = Character.MAX_VALUE;
 
     private final Space space;
-    private final Members members;
+    private final ActiveNodes members;
     private final Scores scores;
     /** The number of the owner of each slot. */
     private final char[] owners;
     /** How many low bits of a position do not tell its slot. */
     private final int shift;
 
-    Slots(Space space, Members members, Scores scores, char[] owners, int shift) {
+    Slots(Space space, ActiveNodes members, Scores scores, char[] owners, int shift) {
         this.space = space;
         this.members = members;
         this.scores = scores;

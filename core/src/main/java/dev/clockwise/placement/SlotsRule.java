@@ -111,17 +111,17 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
 
     @Override
     public Footprint footprint(Topology topology) {
-        long active = Members.activeIn(topology);
+        long active = ActiveNodes.activeIn(topology);
         Slots.requireCountable(active);
-        return active < 2 ? Arcs.footprint(keyHash.space(), 0, active) : Slots.footprint(1L << bits, active);
+        return active < 2 ? RingArcs.footprint(keyHash.space(), 0, active) : Slots.footprint(1L << bits, active);
     }
 
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        Members members = new Members(topology);
+        ActiveNodes members = new ActiveNodes(topology);
         if (members.count() < 2) {
-            return placement(topology, members, Arcs.whole(keyHash.space(), members), footprint);
+            return placement(topology, members, RingArcs.whole(keyHash.space(), members), footprint);
         }
         Scores scores = new Scores(members);
         SlotOwners owners = SlotOwners.ranked(scores, 1 << bits);
@@ -132,7 +132,7 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
     /** Patched slot by slot where no capacity ties slots to each other. */
     @Override
     public Placement patch(Placement before, Topology after) {
-        Members members = new Members(after);
+        ActiveNodes members = new ActiveNodes(after);
         boolean patchable = capacity.isEmpty()
                 && members.count() >= 2
                 && before.topology().rule().equals(this);
@@ -145,13 +145,13 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         return placement(after, members, slots(members, scores, owners), footprint);
     }
 
-    private Slots slots(Members members, Scores scores, SlotOwners owners) {
+    private Slots slots(ActiveNodes members, Scores scores, SlotOwners owners) {
         return new Slots(keyHash.space(), members, scores, owners.toArray(), shift());
     }
 
-    private Placement placement(Topology topology, Members members, Spans spans, Footprint footprint) {
-        Walk walk = Walk.ofSlots(spans, members, shift(), "by capacity");
-        return new PositionPlacement(topology, keyHash, spans, footprint, walk);
+    private Placement placement(Topology topology, ActiveNodes members, Arcs arcs, Footprint footprint) {
+        Walk walk = Walk.ofSlots(arcs, members, shift(), "by capacity");
+        return new PositionPlacement(topology, keyHash, arcs, footprint, walk);
     }
 
     private int shift() {

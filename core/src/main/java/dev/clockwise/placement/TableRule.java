@@ -17,7 +17,7 @@ import java.util.List;
  * @param keyHash how a key becomes a position
  * @param fill how the table is filled
  */
-public record TableRule(PositionHash keyHash, TableFill fill) implements PlacementRule {
+public record TableRule(PositionHash keyHash, TableEntries fill) implements PlacementRule {
 
     /** The most entries that a table has. */
     public static final int MAX_ENTRIES = 1 << 24;
@@ -34,7 +34,7 @@ public record TableRule(PositionHash keyHash, TableFill fill) implements Placeme
 
     @Override
     public Footprint footprint(Topology topology) {
-        long active = Members.activeIn(topology);
+        long active = ActiveNodes.activeIn(topology);
         if (active < 2) {
             return new Footprint(active, Footprint.array(active + 1, Long.BYTES));
         }
@@ -49,7 +49,7 @@ public record TableRule(PositionHash keyHash, TableFill fill) implements Placeme
     @Override
     public Placement place(Topology topology) {
         Footprint footprint = footprint(topology);
-        Members members = new Members(topology);
+        ActiveNodes members = new ActiveNodes(topology);
         Residues residues = members.count() < 2
                 ? ResidueRuns.whole(keyHash.space(), members)
                 : new ResidueTable(keyHash.space(), members, members.numbers(Arrays.asList(fill.entries(topology))));

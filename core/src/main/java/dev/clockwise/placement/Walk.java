@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the places of a lookup, for an explanation. Their order is the {@link Steps} that preference lists follow.
+ * Names the places of a lookup, for an explanation. Their order is the {@link NodeOrder} that preference lists follow.
  *
  * @param words how the first place is found, to follow "the position belongs to"
  * @param places the places from a position on; asked only where a node is active, and only as far as needed
@@ -57,9 +57,9 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
     }
 
     /** A compiled ring keeps no names of points. So it is compiled once more, with the points at hand. */
-    static Walk ofRing(RingRule rule, Topology topology, Members members) {
+    static Walk ofRing(RingRule rule, Topology topology, ActiveNodes members) {
         return new Walk(rule.boundary().words(), position -> {
-            Points points = new Points(rule, topology, members);
+            RingPoints points = new RingPoints(rule, topology, members);
             int[] ranks = points.count() == 0 ? new int[0] : ranksFrom(position, new ArcCompiler(rule, points), members);
             Stream<Place> places = IntStream.of(ranks).mapToObj(rank -> {
                 boolean wins = rank == 0 || !points.position(rank - 1).equals(points.position(rank));
@@ -72,8 +72,8 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
         });
     }
 
-    private static int[] ranksFrom(Position position, ArcCompiler compiler, Members members) {
-        Arcs arcs = compiler.compile(members);
+    private static int[] ranksFrom(Position position, ArcCompiler compiler, ActiveNodes members) {
+        RingArcs arcs = compiler.compile(members);
         int cell = arcs.cellAt(position);
         IntUnaryOperator rankAt = step -> compiler.point(arcs.entryAt(cell, step));
         // The two cells of the arc that wraps follow each other. Their point is told once.
@@ -84,7 +84,7 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
     }
 
     /** Along a table of so many entries, until each node with an entry was met. */
-    static Walk ofTable(Residues table, Members members, int entries) {
+    static Walk ofTable(Residues table, ActiveNodes members, int entries) {
         return new Walk("the node of its entry, which is its position modulo " + entries, position -> {
             int cell = table.cellAt(position);
             BitSet met = new BitSet();
@@ -100,7 +100,7 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
         });
     }
 
-    private static Stream<Place> others(Members members, IntStream met, String name) {
+    private static Stream<Place> others(ActiveNodes members, IntStream met, String name) {
         BitSet others = new BitSet();
         others.set(0, members.count());
         met.forEach(others::clear);
@@ -115,7 +115,7 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
     }
 
     /** The owner of the slot, then the ranking. {@code reason} tells why the owner may not rank first. */
-    static Walk ofSlots(Spans slots, Members members, int shift, String reason) {
+    static Walk ofSlots(Arcs slots, ActiveNodes members, int shift, String reason) {
         return new Walk("the node of its slot", position -> {
             long slot = position.low() >>> shift;
             String name = "slot " + slot + ", ";
@@ -128,9 +128,9 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
     }
 
     /** The nodes by their rendezvous draws for a number. */
-    static Stream<Place> draws(Members members, long number, String prefix) {
+    static Stream<Place> draws(ActiveNodes members, long number, String prefix) {
         Scores scores = new Scores(members);
-        Scores.Ranking ranking = scores.ranking(number);
+        Scores.RankOrder ranking = scores.ranking(number);
         return IntStream.range(0, members.count()).mapToObj(rank -> new Place(
                 members.node(ranking.at(rank)),
                 String.format(Locale.ROOT, "%srank %d, draw 0x%016x", prefix, rank + 1, scores.draw(number, ranking.at(rank)))));

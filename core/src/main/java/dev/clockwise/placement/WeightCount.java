@@ -9,37 +9,37 @@ public enum WeightCount implements PointCount {
     /** Points × weight, rounded half up, and at least one: that of native rings. */
     PER_WEIGHT {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            return Math.max(1, ROUNDED.of(fleet, weight));
+        public long of(Totals totals, BigDecimal weight) {
+            return Math.max(1, ROUNDED.of(totals, weight));
         }
     },
     /** Points × weight, rounded half up; a light node may have none. */
     ROUNDED {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            return product(fleet.points(), weight, RoundingMode.HALF_UP);
+        public long of(Totals totals, BigDecimal weight) {
+            return product(totals.points(), weight, RoundingMode.HALF_UP);
         }
     },
     /** Points × weight, of which the fraction is cut off; a light node may have none. */
     FLOOR {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            return product(fleet.points(), weight, RoundingMode.FLOOR);
+        public long of(Totals totals, BigDecimal weight) {
+            return product(totals.points(), weight, RoundingMode.FLOOR);
         }
     },
     /** The same number for each node, whatever its weight. */
     FIXED {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            return fleet.points();
+        public long of(Totals totals, BigDecimal weight) {
+            return totals.points();
         }
     },
     /** The node's part of points × nodes by weight, cut off to whole labels. */
     SHARE {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            BigDecimal labels = BigDecimal.valueOf((long) fleet.labels() * fleet.nodes());
-            return labels.multiply(weight).divideToIntegralValue(fleet.total()).longValueExact() * fleet.perLabel();
+        public long of(Totals totals, BigDecimal weight) {
+            BigDecimal labels = BigDecimal.valueOf((long) totals.labels() * totals.nodes());
+            return labels.multiply(weight).divideToIntegralValue(totals.total()).longValueExact() * totals.perLabel();
         }
     };
 

@@ -24,7 +24,7 @@ public interface Planner {
         if (rule instanceof SlotTableRule table) {
             return Optional.of(new SlotPlanner(table));
         }
-        return rule.form(Topology.of()) instanceof SlotTableRule table
+        return rule.resolve(Topology.of()) instanceof SlotTableRule table
                 ? Optional.of(new AliasPlanner(rule, table, new SlotPlanner(table)))
                 : Optional.empty();
     }

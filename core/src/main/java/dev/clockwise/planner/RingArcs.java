@@ -1,7 +1,7 @@
 package dev.clockwise.planner;
 
 import dev.clockwise.Position;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,12 +29,12 @@ final class RingArcs {
         this.space = space;
     }
 
-    static RingArcs of(Spans spans) {
-        RingArcs ring = new RingArcs(spans.space().size());
+    static RingArcs of(Arcs arcs) {
+        RingArcs ring = new RingArcs(arcs.space().size());
         BigInteger last = BigInteger.ONE.negate();
-        for (int cell = 0; cell < spans.cells(); cell++) {
-            BigInteger end = spans.end(cell).toBigInteger();
-            ring.add(end, end.subtract(last), spans.owner(cell).id());
+        for (int cell = 0; cell < arcs.cells(); cell++) {
+            BigInteger end = arcs.end(cell).toBigInteger();
+            ring.add(end, end.subtract(last), arcs.owner(cell).id());
             last = end;
         }
         return ring;

@@ -7,7 +7,7 @@ import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.RingRule;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
@@ -69,7 +69,7 @@ public final class TokenPlanner implements Planner {
     private static RingArcs ring(Placement before, Topology wanted, RingRule rule) {
         List<Node> active = wanted.nodes().stream().filter(Node::isActive).toList();
         int tokens = TOKENS_PER_NODE * active.size();
-        RingArcs ring = RingArcs.of((Spans) before.ownership());
+        RingArcs ring = RingArcs.of((Arcs) before.ownership());
         if (active.stream().allMatch(node -> ring.ownedBy(node.id()).isEmpty())) {
             return FirstTokens.of(active, ring.space(), tokens);
         }

@@ -37,7 +37,7 @@ public interface FootprintContract extends PlacementSubject {
         for (Field field : ownership.getClass().getDeclaredFields()) {
             Class<?> type = field.getType();
             Object held = Modifier.isStatic(field.getModifiers()) ? null : value(field, ownership);
-            if (held == null || type.getSimpleName().equals("Members") || !counted.add(held)) {
+            if (held == null || type.getSimpleName().equals("ActiveNodes") || !counted.add(held)) {
                 continue;
             }
             if (type.isArray() && type.getComponentType().isPrimitive()) {

@@ -123,7 +123,7 @@ class ArcIndexTest {
             owners[sorted.size()] = random.nextInt(nodes);
             sorted.add(position);
         }
-        Arcs arcs = new Arcs(space, new Members(Topology.of()), array, owners, cells, 0, false);
+        RingArcs arcs = new RingArcs(space, new ActiveNodes(Topology.of()), array, owners, cells, 0, false);
         ArcIndex index = space.isNarrow() ? new ArcIndex(space, cells, array.leadingWords(), owners, nodes) : null;
         for (BigInteger position : positions(starts, space, random)) {
             int cell = scanned(sorted, Position.of(position));

@@ -224,7 +224,7 @@ class MaglevRuleTest {
     void inWords() {
         assertThat(MaglevRule.NATIVE.type()).isEqualTo("maglev");
         assertThat(MaglevRule.NATIVE.canonical()).containsExactly("key-hash=xxh3_64[0:8:big] mod 2^64", "table=65537");
-        assertThat(MaglevRule.NATIVE.options()).isEqualTo(MaglevRule.NATIVE.canonical());
+        assertThat(MaglevRule.NATIVE.allOptions()).isEqualTo(MaglevRule.NATIVE.canonical());
         assertThat(MaglevRule.ofTable(65_537)).isEqualTo(MaglevRule.NATIVE);
     }
 }

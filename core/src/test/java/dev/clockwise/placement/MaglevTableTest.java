@@ -108,7 +108,7 @@ class MaglevTableTest {
             long[] weights = weights(random, nodes);
             BigInteger greatest =
                     BigInteger.valueOf(Arrays.stream(weights).max().orElseThrow());
-            Turns turns = new Turns(weights, 200);
+            WeightedTurns turns = new WeightedTurns(weights, 200);
             int asked = 0;
             for (int round = 1; asked < 200; round++) {
                 for (int node = 0; node < nodes && asked < 200; node++) {

@@ -132,7 +132,7 @@ class ModuloRuleTest {
     void inWords() {
         assertThat(ModuloRule.NATIVE.type()).isEqualTo("modulo");
         assertThat(ModuloRule.NATIVE.canonical()).containsExactly("key-hash=xxh3_64[0:8:big] mod 2^64");
-        assertThat(ModuloRule.NATIVE.options()).isEqualTo(ModuloRule.NATIVE.canonical());
+        assertThat(ModuloRule.NATIVE.allOptions()).isEqualTo(ModuloRule.NATIVE.canonical());
         assertThat(Placement.modulo("a"))
                 .hasToString(Placement.modulo("a").topology().toString());
     }

@@ -61,7 +61,7 @@ class RendezvousSpreadTest {
     }
 
     private static long[] slotCounts(Placement placement) {
-        Spans slots = (Spans) placement.ownership();
+        Arcs slots = (Arcs) placement.ownership();
         long[] counts = new long[slots.nodes().size()];
         for (int slot = 0; slot < slots.cells(); slot++) {
             counts[slots.ownerNumber(slot)]++;

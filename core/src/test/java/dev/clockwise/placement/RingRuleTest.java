@@ -130,11 +130,11 @@ class RingRuleTest {
 
     @Test
     void givenPointsLieInTheSpaceOfTheKeyHash() {
-        assertThat(RingRule.TOKENS.givenPoints()).contains(Space.BITS_64);
-        assertThat(RingRule.TOKENS.withSpace(Space.modulus(100)).givenPoints())
+        assertThat(RingRule.TOKENS.spaceOfGivenPoints()).contains(Space.BITS_64);
+        assertThat(RingRule.TOKENS.withSpace(Space.modulus(100)).spaceOfGivenPoints())
                 .contains(Space.modulus(100));
-        assertThat(RingRule.NATIVE.givenPoints()).isEmpty();
-        assertThat(ModuloRule.NATIVE.givenPoints()).isEmpty();
+        assertThat(RingRule.NATIVE.spaceOfGivenPoints()).isEmpty();
+        assertThat(ModuloRule.NATIVE.spaceOfGivenPoints()).isEmpty();
     }
 
     /** Rules that differ from the native one in a single option each. */
@@ -209,10 +209,10 @@ class RingRuleTest {
         assertThat(rule.boundary()).isSameAs(Boundary.STRICTLY_AFTER);
         assertThat(rule.tie()).isSameAs(Tie.HIGHEST_ID);
         assertThat(rule.maxPoints()).isEqualTo(5_000);
-        assertThat(rule.options())
+        assertThat(rule.allOptions())
                 .startsWith(rule.canonical().toArray(String[]::new))
                 .hasSize(5);
-        assertThat(rule.options().get(4)).isEqualTo("max-points=5000");
+        assertThat(rule.allOptions().get(4)).isEqualTo("max-points=5000");
     }
 
     /** Labels are not used where points are given, so they make no difference there. */

@@ -78,7 +78,7 @@ class RingVectorsTest {
         int points = number(vector, "points");
         Node node = Node.of("a").withWeight(Json.text(vector, "weight"));
         Topology topology = Topology.of(RingRule.ofPoints(points), List.of(node, Node.of("b")));
-        assertThat(new Points(RingRule.ofPoints(points), topology, new Members(topology)).count() - points)
+        assertThat(new RingPoints(RingRule.ofPoints(points), topology, new ActiveNodes(topology)).count() - points)
                 .isEqualTo(number(vector, "count"));
     }
 
@@ -111,7 +111,7 @@ class RingVectorsTest {
 
     private static List<String> points(RingRule rule, Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
-        Points points = new Points(rule, topology, new Members(topology));
+        RingPoints points = new RingPoints(rule, topology, new ActiveNodes(topology));
         List<String> shown = new ArrayList<>();
         for (int rank = 0; rank < points.count(); rank++) {
             String at = String.format("%016x", points.position(rank).low());

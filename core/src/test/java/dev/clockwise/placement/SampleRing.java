@@ -255,7 +255,7 @@ public enum SampleRing {
     /** Random topologies of this ring. */
     public Topologies topologies() {
         Topologies topologies = Topologies.of(rule);
-        return rule.givenPoints().map(topologies::withGivenPoints).orElse(topologies);
+        return rule.spaceOfGivenPoints().map(topologies::withGivenPoints).orElse(topologies);
     }
 
     /** Points that nodes name among 1,000 positions. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The ranking of nodes against a plain account of the rule: JDK random numbers, big integers, a full sort. */
 class ScoresTest {
 
-    private static Members members(SplittableRandom random, boolean weighted) {
+    private static ActiveNodes members(SplittableRandom random, boolean weighted) {
         List<Node> nodes = new ArrayList<>();
         for (String id : Ids.distinct(random, 1 + random.nextInt(30))) {
             BigDecimal weight = random.nextInt(5) == 0
@@ -25,18 +25,18 @@ class ScoresTest {
                     : BigDecimal.valueOf(1 + random.nextInt(5_000), random.nextInt(4));
             nodes.add(weighted ? Node.of(id).withWeight(weight) : Node.of(id));
         }
-        return new Members(Topology.of(RendezvousRule.NATIVE, nodes));
+        return new ActiveNodes(Topology.of(RendezvousRule.NATIVE, nodes));
     }
 
     @Test
     void theRankingIsThatOfTheRule() {
         Property.check("the ranking is that of the rule", 60, random -> {
-            Members members = members(random, random.nextInt(4) > 0);
+            ActiveNodes members = members(random, random.nextInt(4) > 0);
             Scores scores = new Scores(members);
             for (int i = 0; i < 20; i++) {
                 long number = random.nextBoolean() ? random.nextLong() : random.nextInt(70_000);
                 List<Node> expected = PlainRanking.of(members.active(), number);
-                Scores.Ranking ranking = scores.ranking(number);
+                Scores.RankOrder ranking = scores.ranking(number);
                 assertThat(IntStream.range(0, members.count())
                                 .map(ranking::at)
                                 .mapToObj(members::node)
@@ -57,7 +57,7 @@ class ScoresTest {
     @Test
     void aPromotedNodeComesFirstAndTheOthersKeepTheirOrder() {
         Property.check("a promoted node comes first", 40, random -> {
-            Members members = members(random, true);
+            ActiveNodes members = members(random, true);
             Scores scores = new Scores(members);
             long number = random.nextLong();
             int owner = random.nextInt(members.count());

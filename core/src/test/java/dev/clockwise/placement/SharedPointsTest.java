@@ -91,14 +91,14 @@ class SharedPointsTest {
                     node("b", 50, 60),
                     node("c", 50, 60, 90),
                     node("d", 0, 99));
-            Arcs arcs = (Arcs) ring.ownership();
+            RingArcs arcs = (RingArcs) ring.ownership();
             assertThat(arcs.losers()).isEqualTo(3);
             assertThat(IntStream.range(0, 3).mapToObj(arcs::loser))
                     .extracting(Node::id)
                     .containsExactlyInAnyOrder("b", "c", "c");
         }
-        assertThat(((Arcs) Placement.ring("a", "b").ownership()).losers()).isZero();
-        assertThat(((Arcs) Placement.ring("a").ownership()).losers()).isZero();
+        assertThat(((RingArcs) Placement.ring("a", "b").ownership()).losers()).isZero();
+        assertThat(((RingArcs) Placement.ring("a").ownership()).losers()).isZero();
     }
 
     /** A node that owns no position still holds copies, and is known to every list that is long enough. */
@@ -209,7 +209,7 @@ class SharedPointsTest {
         assertThat(ids(ring, 95)).isEqualTo("c a b");
         assertThat(ids(ring, 0)).isEqualTo("c a b");
         assertThat(ids(ring, 1)).isEqualTo("a b c");
-        assertThat(((Arcs) ring.ownership()).losers()).isEqualTo(1);
+        assertThat(((RingArcs) ring.ownership()).losers()).isEqualTo(1);
     }
 
     private static String ids(Placement ring, long position) {

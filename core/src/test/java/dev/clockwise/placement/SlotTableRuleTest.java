@@ -55,7 +55,7 @@ class SlotTableRuleTest {
     void everySlotBelongsToItsClaimantOrElseToWhoRanksFirst() {
         SlotTableRule rule = SlotTableRule.ofSlots(60);
         Topologies topologies =
-                Topologies.of(rule).withDisjointPoints(rule.givenPoints().orElseThrow());
+                Topologies.of(rule).withDisjointPoints(rule.spaceOfGivenPoints().orElseThrow());
         Property.check("every slot belongs to its claimant or to who ranks first", 60, random -> {
             Topology topology = topologies.next(random);
             Placement placement = Placement.of(topology);
@@ -179,6 +179,6 @@ class SlotTableRuleTest {
         assertThat(SlotTableRule.REDIS_CLUSTER)
                 .isEqualTo(new SlotTableRule(rule.keyHash().withTag(PositionHash.REDIS_CLUSTER.tag())))
                 .hasSameHashCodeAs(new SlotTableRule(PositionHash.REDIS_CLUSTER));
-        assertThat(SlotTableRule.ofSlots(7).givenPoints()).contains(Space.modulus(7));
+        assertThat(SlotTableRule.ofSlots(7).spaceOfGivenPoints()).contains(Space.modulus(7));
     }
 }

@@ -56,7 +56,7 @@ class SlotsRuleTest {
             Placement patched = Placement.of(topologies.next(random));
             for (int step = 0; step < 5; step++) {
                 Topology next = changed(random, topologies, patched.topology());
-                patched = patched.next(next);
+                patched = patched.changedTo(next);
                 Placement afresh = Placement.of(next);
                 assertThat(patched.topology()).isSameAs(next);
                 assertThat(owners(patched)).isEqualTo(owners(afresh));
@@ -71,13 +71,13 @@ class SlotsRuleTest {
         Placement slots =
                 Placement.of(Topology.of(SlotsRule.ofBits(6), List.of(Node.of("a"), Node.of("b"), Node.of("c"))));
         Topology more = slots.topology().withRule(SlotsRule.ofBits(8));
-        assertThat(owners(slots.next(more))).hasSize(256).isEqualTo(owners(Placement.of(more)));
+        assertThat(owners(slots.changedTo(more))).hasSize(256).isEqualTo(owners(Placement.of(more)));
     }
 
     @Test
     void aSlotIsTheUpperBitsOfAPosition() {
         Placement placement = Placement.of(Topology.of(SlotsRule.NATIVE, List.of(Node.of("a"), Node.of("b"))));
-        Spans slots = (Spans) placement.ownership();
+        Arcs slots = (Arcs) placement.ownership();
         assertThat(slots.cells()).isEqualTo(65_536);
         assertThat(slots.cellAt(0)).isZero();
         assertThat(slots.cellAt((1L << 48) - 1)).isZero();
@@ -104,7 +104,7 @@ class SlotsRuleTest {
             SlotsRule rule = SlotsRule.ofBits(7).withCapacity(BigDecimal.valueOf(100 + random.nextInt(30), 2));
             Placement placement = Placement.of(Topologies.of(rule).next(random, 2));
             Partition slots = (Partition) placement.ownership();
-            Scores scores = new Scores(new Members(placement.topology()));
+            Scores scores = new Scores(new ActiveNodes(placement.topology()));
             int nodes = slots.nodes().size();
             long[] leastDraw = new long[nodes];
             int[] loads = new int[nodes];

@@ -43,7 +43,7 @@ class SlotsVectorsTest {
     @MethodSource
     void draws(Object vector) {
         Node node = Node.of(Json.text(vector, "id"));
-        Scores scores = new Scores(new Members(Topology.of(RendezvousRule.NATIVE, List.of(node))));
+        Scores scores = new Scores(new ActiveNodes(Topology.of(RendezvousRule.NATIVE, List.of(node))));
         assertThat(scores.draw(word(vector, "number"), 0)).isEqualTo(word(vector, "draw"));
         assertThat(scores.draw(word(vector, "seed"), 0))
                 .as("the draw of state 0")
@@ -88,7 +88,7 @@ class SlotsVectorsTest {
                 ? SlotsRule.ofBits(bits)
                 : SlotsRule.ofBits(bits).withCapacity(new BigDecimal((String) capacity));
         Placement placement = Placement.of(Topology.of(rule, nodes(vector)));
-        Spans slots = (Spans) placement.ownership();
+        Arcs slots = (Arcs) placement.ownership();
         assertThat(slots.cells()).isEqualTo(1 << bits);
         assertThat(IntStream.range(0, slots.cells())
                         .mapToObj(slot -> (long) slots.ownerNumber(slot))

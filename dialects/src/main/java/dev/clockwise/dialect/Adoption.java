@@ -1,6 +1,5 @@
 package dev.clockwise.dialect;
 
-import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
@@ -8,6 +7,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.JumpRanking;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Ownership;
@@ -15,7 +15,6 @@ import dev.clockwise.placement.RankedRule;
 import dev.clockwise.placement.Residues;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
-import dev.clockwise.placement.Spans;
 import dev.clockwise.placement.TableRule;
 import dev.clockwise.placement.WeightCount;
 import java.math.BigInteger;
@@ -61,11 +60,11 @@ public final class Adoption {
                 && size.compareTo(placement.keyHash().range()) <= 0
                 && !placement.keyHash().isSigned()
                 && placement.keyHash().prefix().isEmpty();
-        if (ownership instanceof Spans && areSlots) {
+        if (ownership instanceof Arcs && areSlots) {
             return slots(topology, placement.keyHash(), size.intValueExact(), ownership::ownerAt);
         }
-        if (ownership instanceof Spans spans) {
-            Map<Node, List<Position>> points = points(spans);
+        if (ownership instanceof Arcs arcs) {
+            Map<Node, List<Position>> points = points(arcs);
             return adopted(topology, ring(placement.keyHash(), count(points)), points);
         }
         if (ownership instanceof Residues residues) {
@@ -73,7 +72,7 @@ public final class Adoption {
                     ? table(topology, placement.keyHash(), residues)
                     : slots(topology, placement.keyHash(), size.intValueExact(), ownership::ownerAt);
         }
-        if (topology.rule().form(topology) instanceof RankedRule ranked && ranked.ranking() instanceof JumpRanking) {
+        if (topology.rule().resolve(topology) instanceof RankedRule ranked && ranked.ranking() instanceof JumpRanking) {
             return jump(topology, ranked.keyHash());
         }
         throw new IllegalArgumentException("a placement by " + topology.rule().type()
@@ -95,19 +94,19 @@ public final class Adoption {
     }
 
     /** A point at the end of each cell whose next has another owner. */
-    private static Map<Node, List<Position>> points(Spans spans) {
+    private static Map<Node, List<Position>> points(Arcs arcs) {
         Map<Node, List<Position>> points = new HashMap<>();
         boolean one = true;
-        for (int cell = 0; cell < spans.cells(); cell++) {
-            Node owner = spans.owner(cell);
-            Node next = spans.owner((cell + 1) % spans.cells());
+        for (int cell = 0; cell < arcs.cells(); cell++) {
+            Node owner = arcs.owner(cell);
+            Node next = arcs.owner((cell + 1) % arcs.cells());
             if (!owner.equals(next)) {
                 one = false;
-                points.computeIfAbsent(owner, node -> new ArrayList<>()).add(spans.end(cell));
+                points.computeIfAbsent(owner, node -> new ArrayList<>()).add(arcs.end(cell));
             }
         }
         if (one) {
-            points.put(spans.owner(0), List.of(spans.end(spans.cells() - 1)));
+            points.put(arcs.owner(0), List.of(arcs.end(arcs.cells() - 1)));
         }
         return points;
     }
@@ -202,7 +201,7 @@ public final class Adoption {
 
     /** Whether weights decide nothing, so that a planner who heeded them would move what nobody asked for. */
     private static boolean ignoresWeights(Topology topology) {
-        PlacementRule form = topology.rule().form(topology);
+        PlacementRule form = topology.rule().resolve(topology);
         return (form instanceof RingRule ring && ring.hasLabels() && ring.count() == WeightCount.FIXED)
                 || (form instanceof TableRule table
                         && table.fill() instanceof ListFill list
@@ -227,7 +226,7 @@ public final class Adoption {
         }
         Topology adopted =
                 Topology.of(rule, nodes).withReplicas(topology.replicas()).withEpoch(topology.nextEpoch());
-        Footprint unused = rule.footprint(adopted); // refuses what could not be placed
+        rule.check(adopted);
         return adopted;
     }
 }

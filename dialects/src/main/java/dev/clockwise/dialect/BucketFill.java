@@ -3,7 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
-import dev.clockwise.placement.TableFill;
+import dev.clockwise.placement.TableEntries;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param map numbers from 0, separated by commas
  */
-record BucketFill(String map) implements TableFill {
+record BucketFill(String map) implements TableEntries {
 
     /**
      * Checks the map.

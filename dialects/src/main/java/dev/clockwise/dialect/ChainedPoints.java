@@ -44,21 +44,21 @@ record ChainedPoints(PositionHash hash, LabelTemplate label, Links links, int po
     public Maker maker(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
         BigDecimal total = active.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
-        return new ChainMaker(label.speller(topology), new PointCount.Fleet(points, 1, total, active.size()));
+        return new ChainMaker(label.speller(topology), new PointCount.Totals(points, 1, total, active.size()));
     }
 
     private final class ChainMaker implements Maker {
         private final LabelTemplate.Speller speller;
-        private final PointCount.Fleet fleet;
+        private final PointCount.Totals totals;
 
-        ChainMaker(LabelTemplate.Speller speller, PointCount.Fleet fleet) {
+        ChainMaker(LabelTemplate.Speller speller, PointCount.Totals totals) {
             this.speller = speller;
-            this.fleet = fleet;
+            this.totals = totals;
         }
 
         @Override
         public long count(Node node) {
-            return count.of(fleet, node.weight());
+            return count.of(totals, node.weight());
         }
 
         @Override

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A {@link Dialect} with values for its parameters: a name for the rule that it is made of ({@link #form(Topology)}).
+ * A {@link Dialect} with values for its parameters: a name for the rule that it is made of ({@link #resolve(Topology)}).
  *
  * <p>Unlike native placements it may place by address, by place in a list or by other attributes, as its system does.
  * Immutable and safe for any thread.
@@ -60,8 +60,8 @@ public final class DialectRule implements PlacementRule {
     }
 
     @Override
-    public PlacementRule form(Topology topology) {
-        return form.form(topology);
+    public PlacementRule resolve(Topology topology) {
+        return form.resolve(topology);
     }
 
     /** The name of the dialect. */
@@ -79,8 +79,8 @@ public final class DialectRule implements PlacementRule {
     }
 
     @Override
-    public Optional<Space> givenPoints() {
-        return form.givenPoints();
+    public Optional<Space> spaceOfGivenPoints() {
+        return form.spaceOfGivenPoints();
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class DialectRule implements PlacementRule {
     @Override
     public Placement patch(Placement before, Topology after) {
         requireAttributes(after);
-        return form(after).patch(before, after);
+        return resolve(after).patch(before, after);
     }
 
     private void requireAttributes(Topology topology) {

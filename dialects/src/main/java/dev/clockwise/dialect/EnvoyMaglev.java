@@ -5,7 +5,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.placement.LabelTemplate;
-import dev.clockwise.placement.TableFill;
+import dev.clockwise.placement.TableEntries;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param size the number of entries, a prime
  */
-record EnvoyMaglev(int size) implements TableFill {
+record EnvoyMaglev(int size) implements TableEntries {
 
     @Override
     public String canonical() {

@@ -31,7 +31,7 @@ record LightOrHeavyRule(PlacementRule light, PlacementRule heavy) implements Pla
     }
 
     @Override
-    public PlacementRule form(Topology topology) {
+    public PlacementRule resolve(Topology topology) {
         boolean any =
                 topology.nodes().stream().map(Node::weight).anyMatch(weight -> weight.compareTo(BigDecimal.ONE) > 0);
         return any ? heavy : light;
@@ -39,11 +39,11 @@ record LightOrHeavyRule(PlacementRule light, PlacementRule heavy) implements Pla
 
     @Override
     public Footprint footprint(Topology topology) {
-        return form(topology).footprint(topology);
+        return resolve(topology).footprint(topology);
     }
 
     @Override
     public Placement place(Topology topology) {
-        return form(topology).place(topology);
+        return resolve(topology).place(topology);
     }
 }

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.Listing;
-import dev.clockwise.placement.TableFill;
+import dev.clockwise.placement.TableEntries;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param order how the list is sorted
  * @param repeats how often a server stands in it
  */
-public record ListFill(Order order, Repeats repeats) implements TableFill {
+public record ListFill(Order order, Repeats repeats) implements TableEntries {
 
     /** The servers as listed, each once. */
     static final ListFill SERVERS = new ListFill(Order.LISTED, Repeats.ONCE);

@@ -2,7 +2,7 @@ package dev.clockwise.dialect;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.placement.TableFill;
+import dev.clockwise.placement.TableEntries;
 
 /**
  * A table with an entry for each 15-bit hash, which is the entry of a list that the hash modulo the list's length
@@ -10,7 +10,7 @@ import dev.clockwise.placement.TableFill;
  *
  * @param list the list
  */
-record NonZeroFill(ListFill list) implements TableFill {
+record NonZeroFill(ListFill list) implements TableEntries {
 
     /** Over the servers as listed, each as often as it weighs. */
     static final NonZeroFill BY_WEIGHT = new NonZeroFill(ListFill.BY_WEIGHT);

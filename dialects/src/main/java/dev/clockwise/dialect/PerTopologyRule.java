@@ -26,17 +26,17 @@ record PerTopologyRule(List<String> words, Function<Topology, PlacementRule> mak
     }
 
     @Override
-    public PlacementRule form(Topology topology) {
+    public PlacementRule resolve(Topology topology) {
         return maker.apply(topology);
     }
 
     @Override
     public Footprint footprint(Topology topology) {
-        return form(topology).footprint(topology);
+        return resolve(topology).footprint(topology);
     }
 
     @Override
     public Placement place(Topology topology) {
-        return form(topology).place(topology);
+        return resolve(topology).place(topology);
     }
 }

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
-import dev.clockwise.placement.TableFill;
+import dev.clockwise.placement.TableEntries;
 
 /**
  * A table whose entries are the owners of positions on a ring, at equal steps from 0.
@@ -13,7 +13,7 @@ import dev.clockwise.placement.TableFill;
  * @param size how many entries
  * @param step how far they are apart
  */
-record RingBuckets(RingRule ring, int size, long step) implements TableFill {
+record RingBuckets(RingRule ring, int size, long step) implements TableEntries {
 
     @Override
     public String canonical() {

@@ -12,57 +12,57 @@ public enum RoundedPointCount implements PointCount {
     /** The node's part of points × nodes by weight, in single precision at every step, in whole labels. */
     SHARE_SINGLE {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            float part = weight.floatValue() / fleet.total().floatValue();
-            float labels = part * fleet.points() / fleet.perLabel() * fleet.nodes();
-            return fleet.perLabel() * (long) Math.floor((float) (labels + 0.0000000001));
+        public long of(Totals totals, BigDecimal weight) {
+            float part = weight.floatValue() / totals.total().floatValue();
+            float labels = part * totals.points() / totals.perLabel() * totals.nodes();
+            return totals.perLabel() * (long) Math.floor((float) (labels + 0.0000000001));
         }
     },
     /** The same with the part in single precision, and the product in double before it is rounded to single. */
     SHARE_MIXED {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            float part = weight.floatValue() / fleet.total().floatValue();
-            double labels = part * (double) fleet.labels() * fleet.nodes();
-            return fleet.perLabel() * (long) Math.floor((float) labels);
+        public long of(Totals totals, BigDecimal weight) {
+            float part = weight.floatValue() / totals.total().floatValue();
+            double labels = part * (double) totals.labels() * totals.nodes();
+            return totals.perLabel() * (long) Math.floor((float) labels);
         }
     },
     /** The same in double precision, weight / total × labels × nodes. */
     SHARE_DOUBLE {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            double labels = part(fleet, weight) * fleet.labels() * fleet.nodes();
-            return fleet.perLabel() * (long) Math.floor(labels);
+        public long of(Totals totals, BigDecimal weight) {
+            double labels = part(totals, weight) * totals.labels() * totals.nodes();
+            return totals.perLabel() * (long) Math.floor(labels);
         }
     },
     /** The same in double precision, weight / total × nodes × labels. */
     SHARE_NODES_FIRST {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            double labels = part(fleet, weight) * fleet.nodes() * fleet.labels();
-            return fleet.perLabel() * (long) Math.floor(labels);
+        public long of(Totals totals, BigDecimal weight) {
+            double labels = part(totals, weight) * totals.nodes() * totals.labels();
+            return totals.perLabel() * (long) Math.floor(labels);
         }
     },
     /** The same in double precision, nodes × labels × weight / total. */
     SHARE_PRODUCT_FIRST {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            double product = (double) fleet.nodes() * fleet.labels() * weight.doubleValue();
-            return fleet.perLabel() * (long) Math.floor(product / fleet.total().doubleValue());
+        public long of(Totals totals, BigDecimal weight) {
+            double product = (double) totals.nodes() * totals.labels() * weight.doubleValue();
+            return totals.perLabel() * (long) Math.floor(product / totals.total().doubleValue());
         }
     },
     /** The same in double precision, weight / total × nodes × labels, rounded half up. */
     SHARE_ROUNDED {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            return fleet.perLabel() * Math.round(part(fleet, weight) * fleet.nodes() * fleet.labels());
+        public long of(Totals totals, BigDecimal weight) {
+            return totals.perLabel() * Math.round(part(totals, weight) * totals.nodes() * totals.labels());
         }
     },
     /** Points × weight in double precision, rounded half up. */
     PRODUCT_ROUNDED {
         @Override
-        public long of(Fleet fleet, BigDecimal weight) {
-            return Math.round(fleet.points() * weight.doubleValue());
+        public long of(Totals totals, BigDecimal weight) {
+            return Math.round(totals.points() * weight.doubleValue());
         }
     };
 
@@ -71,8 +71,8 @@ public enum RoundedPointCount implements PointCount {
         return this != PRODUCT_ROUNDED;
     }
 
-    private static double part(PointCount.Fleet fleet, BigDecimal weight) {
-        return weight.doubleValue() / fleet.total().doubleValue();
+    private static double part(PointCount.Totals totals, BigDecimal weight) {
+        return weight.doubleValue() / totals.total().doubleValue();
     }
 
     @Override

@@ -4,12 +4,12 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.SlotTableRule;
-import dev.clockwise.placement.TableFill;
+import dev.clockwise.placement.TableEntries;
 import java.util.Arrays;
 import java.util.List;
 
 /** The 16,384 slots of Redis Cluster in ranges, cut in single precision as {@code redis-cli --cluster create} does. */
-record SlotCut() implements TableFill {
+record SlotCut() implements TableEntries {
 
     private static final int SLOTS = SlotTableRule.REDIS_CLUSTER.slots();
 

@@ -3,7 +3,7 @@ package dev.clockwise.dialect;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
-import dev.clockwise.placement.TableFill;
+import dev.clockwise.placement.TableEntries;
 import java.util.List;
 
 /**
@@ -13,7 +13,7 @@ import java.util.List;
  * <p>HAProxy divides by the divisor of the weights of all servers, those that are down included. That can only make its
  * table a whole number of times as long, with the same entries again.
  */
-record SmoothTurns() implements TableFill {
+record SmoothTurns() implements TableEntries {
 
     @Override
     public String canonical() {

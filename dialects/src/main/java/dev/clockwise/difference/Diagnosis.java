@@ -168,8 +168,8 @@ public record Diagnosis(
             boolean whole = !causes.isEmpty() && rest.share().isZero();
             Optional<Change> setting =
                     whole && causes.size() == 1 ? setting(causes.get(0).change(), first, second) : Optional.empty();
-            String leftKind = ChangeText.kind(left.rule().form(left));
-            String rightKind = ChangeText.kind(right.rule().form(right));
+            String leftKind = ChangeText.kind(left.rule().resolve(left));
+            String rightKind = ChangeText.kind(right.rule().resolve(right));
             boolean kin = whole || leftKind.equals(rightKind);
             return new Diagnosis(
                     causes, setting, whole ? List.of() : parts(), kin ? "" : leftKind, kin ? "" : rightKind);

@@ -10,7 +10,7 @@ import dev.clockwise.movement.ArcSweep;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.Residues;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -54,7 +54,7 @@ public record Difference(Share share, Optional<FirstPosition> first) {
      */
     public static Difference between(Placement left, Placement right) {
         NodeMatch match = NodeMatch.with(left.topology());
-        if (isExact(left, right) && left.ownership() instanceof Spans a && right.ownership() instanceof Spans b) {
+        if (isExact(left, right) && left.ownership() instanceof Arcs a && right.ownership() instanceof Arcs b) {
             return between(a, b, match, KeyMeasure.of(left.keyHash()));
         }
         Movement movement = Movement.between(left, right);
@@ -68,7 +68,7 @@ public record Difference(Share share, Optional<FirstPosition> first) {
     }
 
     /** Makes no flows, because a diagnosis compares large rings many times. */
-    private static Difference between(Spans left, Spans right, NodeMatch match, KeyMeasure measure) {
+    private static Difference between(Arcs left, Arcs right, NodeMatch match, KeyMeasure measure) {
         int[] same = sameNumbers(left, right, match);
         KeyMeasure.Tally tally = measure.tally();
         List<FirstPosition> first = new ArrayList<>(1);
@@ -85,7 +85,7 @@ public record Difference(Share share, Optional<FirstPosition> first) {
     }
 
     /** For the number of each owner on the right that of the same node on the left, or -1. */
-    private static int[] sameNumbers(Spans left, Spans right, NodeMatch match) {
+    private static int[] sameNumbers(Arcs left, Arcs right, NodeMatch match) {
         Map<String, Integer> numbers = new HashMap<>();
         left.nodes().forEach(node -> numbers.put(node.id(), numbers.size()));
         int[] same = new int[right.nodes().size() + 1];
@@ -110,9 +110,9 @@ public record Difference(Share share, Optional<FirstPosition> first) {
     }
 
     private static void addStarts(Ownership ownership, List<Position> starts) {
-        if (ownership instanceof Spans spans) {
-            for (int cell = 0; cell < spans.cells(); cell++) {
-                starts.add(spans.start(cell));
+        if (ownership instanceof Arcs arcs) {
+            for (int cell = 0; cell < arcs.cells(); cell++) {
+                starts.add(arcs.start(cell));
             }
         } else if (ownership instanceof Residues residues) {
             for (long residue = 0; residue < Math.min(MOST_RESIDUES, residues.modulus()); residue++) {

@@ -259,8 +259,8 @@ final class NodeChanges {
                 RuleChanges.sample(left, first),
                 RuleChanges.sample(right, other(first)),
                 () -> changed(NodeChanges::spelledAs));
-        if (left.rule().form(left) instanceof RingRule from
-                && right.rule().form(right) instanceof RingRule to
+        if (left.rule().resolve(left) instanceof RingRule from
+                && right.rule().resolve(right) instanceof RingRule to
                 && from.hasLabels()
                 && to.hasLabels()
                 && !from.label().equals(to.label())) {
@@ -308,9 +308,9 @@ final class NodeChanges {
                 .takeWhile(i -> node.points().get(i).equals(twin.points().get(i)))
                 .count();
         return node.id() + " with " + node.points().size()
-                + (same < node.points().size() && rule.givenPoints().isPresent()
+                + (same < node.points().size() && rule.spaceOfGivenPoints().isPresent()
                         ? ", of which point " + same + " is "
-                                + rule.givenPoints().get().format(node.points().get(same))
+                                + rule.spaceOfGivenPoints().get().format(node.points().get(same))
                         : "");
     }
 

@@ -143,7 +143,7 @@ final class ParameterChanges {
     }
 
     private static Optional<PositionHash> keyHash(Topology topology) {
-        PlacementRule form = topology.rule().form(topology);
+        PlacementRule form = topology.rule().resolve(topology);
         return form instanceof RingRule ring
                 ? Optional.of(ring.keyHash())
                 : form instanceof TableRule table ? Optional.of(table.keyHash()) : Optional.empty();

@@ -41,8 +41,8 @@ final class RuleChanges {
     /** The changes; none where the two rules are not of one kind. */
     static List<Change> of(Topology left, Topology right) {
         RuleChanges parts = new RuleChanges(left, right);
-        PlacementRule from = left.rule().form(left);
-        PlacementRule to = right.rule().form(right);
+        PlacementRule from = left.rule().resolve(left);
+        PlacementRule to = right.rule().resolve(right);
         if (from instanceof RingRule a && to instanceof RingRule b) {
             parts.ring(a, b);
         } else if (from instanceof TableRule a && to instanceof TableRule b) {
@@ -102,7 +102,7 @@ final class RuleChanges {
 
     /** What is hashed of a node: a label where there are labels, else its id. */
     static String sample(Topology topology, Node node) {
-        PlacementRule form = topology.rule().form(topology);
+        PlacementRule form = topology.rule().resolve(topology);
         Optional<String> label =
                 form instanceof RingRule ring && ring.hasLabels() ? label(topology, ring, node) : Optional.empty();
         return label.map(text -> "labels such as " + text).orElse("the server " + node.id());

@@ -39,7 +39,7 @@ class ClientDialectsTest {
     @Test
     void slotsAreThoseThatThePackageGave() throws IOException {
         DialectRule rule = Dialects.named("npm-cluster-key-slot").orElseThrow().rule();
-        PositionHash hash = ((SlotTableRule) rule.form(Topology.of(rule, List.of()))).keyHash();
+        PositionHash hash = ((SlotTableRule) rule.resolve(Topology.of(rule, List.of()))).keyHash();
         List<String> slots = lines("npm-cluster-key-slot.txt.gz");
         assertThat(slots).hasSameSizeAs(Recorded.KEYS);
         int unlikeRedis = 0;
@@ -87,7 +87,7 @@ class ClientDialectsTest {
     /** In double precision 0.29 × 50 lies below 14.5. */
     @Test
     void aProductIsRoundedInDoublePrecision() {
-        PointCount.Fleet fleet = new PointCount.Fleet(50, 1, BigDecimal.ONE, 2);
+        PointCount.Totals fleet = new PointCount.Totals(50, 1, BigDecimal.ONE, 2);
         assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.29"))).isEqualTo(14);
         assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.31"))).isEqualTo(16);
         assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.001")))

@@ -68,7 +68,7 @@ class NginxTest {
 
     @Test
     void serversLeftOutOfServiceDoNotCount() {
-        PlacementRule form = HASH.form(
+        PlacementRule form = HASH.resolve(
                 Topology.of(HASH, List.of(listed("a", 0), listed("b", 1).withWeight(0))));
         assertThat(form.type()).isEqualTo("table");
     }

@@ -114,7 +114,7 @@ record Recorded(
             case "weight" -> node.withWeight(value);
             case "slots" -> node.withPoints(slots(value));
             case "tokens" -> {
-                PositionHash hash = ((RingRule) rule.form(Topology.of())).keyHash();
+                PositionHash hash = ((RingRule) rule.resolve(Topology.of())).keyHash();
                 yield node.withPoints(Stream.of(value.split(",", -1))
                         .map(token -> hash.position(new BigInteger(token)))
                         .toList());

@@ -44,7 +44,7 @@ class StoresTest {
     }
 
     private static PositionHash tokens(String dialect) {
-        return ((RingRule) Dialects.named(dialect).orElseThrow().rule().form(Topology.of())).keyHash();
+        return ((RingRule) Dialects.named(dialect).orElseThrow().rule().resolve(Topology.of())).keyHash();
     }
 
     @Test

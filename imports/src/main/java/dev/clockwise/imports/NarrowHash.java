@@ -4,7 +4,7 @@ import dev.clockwise.Balance;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.Odds;
+import dev.clockwise.placement.ExpectedOwnership;
 import dev.clockwise.topology.document.Shown;
 import java.math.BigInteger;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ final class NarrowHash {
         PositionHash hash = placement.keyHash();
         BigInteger values = BigInteger.ONE.shiftLeft(hash.function().bits()).min(hash.range());
         boolean narrow = values.compareTo(hash.space().size()) < 0;
-        if (!narrow || placement.ownership() instanceof Odds) {
+        if (!narrow || placement.ownership() instanceof ExpectedOwnership) {
             return Optional.empty();
         }
         Balance balance = Balance.of(placement);

@@ -1,6 +1,5 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
@@ -230,7 +229,7 @@ public final class Pool {
     /** The placement. If the rule refuses a server, the error names the line of that server. */
     private Placement placed(Topology topology) {
         try {
-            Footprint unused = topology.rule().footprint(topology);
+            topology.rule().check(topology);
             return Placement.of(topology);
         } catch (RefusedNodeException e) {
             throw places.getOrDefault(e.id(), place).error(String.valueOf(e.getMessage()), e);

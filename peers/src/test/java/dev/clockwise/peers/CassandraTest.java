@@ -65,7 +65,7 @@ class CassandraTest {
 
     private static void compare(Draw draw, String dialect, TokenFactory tokens, Numbers numbers) {
         PlacementRule rule = Owners.rule(dialect, Map.of());
-        RingRule ring = (RingRule) rule.form(Topology.of());
+        RingRule ring = (RingRule) rule.resolve(Topology.of());
         TreeMap<Token, Node> primaries = new TreeMap<>();
         List<Server> servers = new ArrayList<>();
         for (Server server : draw.servers()) {

@@ -71,12 +71,12 @@ public final class Clockwise implements Contender {
 
     @Override
     public Contender joined() {
-        return with(placement.next(more));
+        return with(placement.changedTo(more));
     }
 
     @Override
     public Contender left() {
-        return with(placement.next(less));
+        return with(placement.changedTo(less));
     }
 
     private Clockwise with(Placement other) {

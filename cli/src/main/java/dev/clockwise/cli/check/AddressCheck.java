@@ -5,7 +5,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.placement.Odds;
+import dev.clockwise.placement.ExpectedOwnership;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ final class AddressCheck implements Check {
         Placement now = input.placement();
         Placement meant = Placement.of(withServers(topology, spelled));
         // An expected movement assumes that a node hashes alike on both sides. Here it does not, so count keys.
-        Movement movement = now.ownership() instanceof Odds ? Trial.counted(now, meant) : Trial.between(now, meant);
+        Movement movement = now.ownership() instanceof ExpectedOwnership ? Trial.counted(now, meant) : Trial.between(now, meant);
         if (movement.moved().isZero()) {
             return List.of();
         }

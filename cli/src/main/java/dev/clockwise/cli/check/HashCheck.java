@@ -5,8 +5,8 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.Arcs;
-import dev.clockwise.placement.Odds;
+import dev.clockwise.placement.RingArcs;
+import dev.clockwise.placement.ExpectedOwnership;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.topology.text.Wording;
@@ -38,7 +38,7 @@ final class HashCheck implements Check {
 
     private static Optional<Finding> partOfTheRing(CheckInput input) {
         PositionHash keys = input.placement().keyHash();
-        if (!(input.placement().ownership() instanceof Arcs) || count(keys).equals(keys.space().size())) {
+        if (!(input.placement().ownership() instanceof RingArcs) || count(keys).equals(keys.space().size())) {
             return Optional.empty();
         }
         return Optional.of(new Finding(
@@ -71,7 +71,7 @@ final class HashCheck implements Check {
         PositionHash keys = input.placement().keyHash();
         Share smallest = Collections.min(input.active().stream().map(Balance.NodeShare::ideal).toList());
         BigInteger values = count(keys).multiply(smallest.numerator()).divide(smallest.denominator());
-        long least = input.placement().ownership() instanceof Odds ? LEAST_VALUES_BY_CHANCE : LEAST_VALUES;
+        long least = input.placement().ownership() instanceof ExpectedOwnership ? LEAST_VALUES_BY_CHANCE : LEAST_VALUES;
         if (values.compareTo(BigInteger.valueOf(least)) >= 0) {
             return Optional.empty();
         }
@@ -121,6 +121,6 @@ final class HashCheck implements Check {
     }
 
     private static PlacementRule form(CheckInput input) {
-        return input.topology().rule().form(input.topology());
+        return input.topology().rule().resolve(input.topology());
     }
 }

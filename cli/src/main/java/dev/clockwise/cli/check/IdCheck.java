@@ -35,7 +35,7 @@ final class IdCheck implements Check {
     @Override
     public List<Finding> findings(CheckInput input) {
         List<Finding> findings = new ArrayList<>();
-        boolean idsPlace = input.topology().rule().givenPoints().isEmpty();
+        boolean idsPlace = input.topology().rule().spaceOfGivenPoints().isEmpty();
         if (idsPlace && input.active().size() > 1) {
             addAddresses(findings, input);
             addPositions(findings, input);

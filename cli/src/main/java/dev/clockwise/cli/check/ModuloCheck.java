@@ -18,7 +18,7 @@ final class ModuloCheck implements Check {
     @Override
     public List<Finding> findings(CheckInput input) {
         Topology topology = input.topology();
-        PlacementRule form = topology.rule().form(topology);
+        PlacementRule form = topology.rule().resolve(topology);
         boolean isList =
                 form instanceof ModuloRule || (form instanceof TableRule table && table.fill() instanceof ListFill);
         if (!isList || input.active().isEmpty()) {

@@ -4,7 +4,7 @@ import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
-import dev.clockwise.placement.Arcs;
+import dev.clockwise.placement.RingArcs;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class PointsCheck implements Check {
     public List<Finding> findings(CheckInput input) {
         List<Finding> findings = new ArrayList<>();
         addMemory(findings, input);
-        if (input.placement().ownership() instanceof Arcs arcs && arcs.losers() > 0) {
+        if (input.placement().ownership() instanceof RingArcs arcs && arcs.losers() > 0) {
             findings.add(colliding(input, arcs));
         }
         return findings;
@@ -57,7 +57,7 @@ final class PointsCheck implements Check {
         }
     }
 
-    private static Finding colliding(CheckInput input, Arcs arcs) {
+    private static Finding colliding(CheckInput input, RingArcs arcs) {
         Map<String, Integer> lost = new TreeMap<>(Node.ID_ORDER);
         for (int loser = 0; loser < arcs.losers(); loser++) {
             lost.merge(arcs.loser(loser).quotedId(), 1, Integer::sum);
@@ -78,7 +78,7 @@ final class PointsCheck implements Check {
 
     private static String remedy(CheckInput input) {
         PlacementRule rule = input.topology().rule();
-        if (rule.givenPoints().isPresent()) {
+        if (rule.spaceOfGivenPoints().isPresent()) {
             return "give each point to one node";
         }
         String remedy = rule instanceof RingRule ring && !HashCheck.isWide(ring.pointHash())

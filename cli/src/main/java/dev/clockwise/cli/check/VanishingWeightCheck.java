@@ -111,7 +111,7 @@ final class VanishingWeightCheck implements Check {
     /** For a node whose weight is large enough. It has no points, or it lost all of them to other nodes. */
     private static String emptyRemedy(CheckInput input) {
         PlacementRule rule = input.topology().rule();
-        if (rule.givenPoints().isPresent()) {
+        if (rule.spaceOfGivenPoints().isPresent()) {
             return "give the node points or slots of its own";
         }
         if (rule instanceof RingRule ring) {

@@ -103,7 +103,7 @@ final class Candidates {
 
     /** The name of a rule in the output. */
     static String name(PlacementRule rule) {
-        if (rule instanceof RingRule ring && ring.givenPoints().isEmpty()) {
+        if (rule instanceof RingRule ring && ring.spaceOfGivenPoints().isEmpty()) {
             return ring.type() + " of " + ring.points() + " points";
         }
         if (rule instanceof SlotsRule slots) {

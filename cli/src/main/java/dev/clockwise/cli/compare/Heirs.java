@@ -9,7 +9,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.Leaves.Leave;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Slots;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,14 +36,14 @@ final class Heirs {
         }
     }
 
-    private final Spans spans;
+    private final Arcs spans;
     private final List<Balance.NodeShare> nodes = new ArrayList<>();
     private final List<Map<Integer, Part>> parts = new ArrayList<>();
     private final Function<Node, Share> size;
     private final List<Balance.NodeShare> fullestFirst;
 
     Heirs(Placement placement, Function<Node, Share> size) {
-        this.spans = (Spans) withoutZones(placement).ownership();
+        this.spans = (Arcs) withoutZones(placement).ownership();
         this.size = size;
         for (Balance.NodeShare each : Balance.of(placement).nodes()) {
             if (each.node().isActive()) {
@@ -60,7 +60,7 @@ final class Heirs {
     /** Whether one pass is right for this placement, and takes seconds at most. A slot ranks every node. */
     static boolean knows(Placement placement) {
         return Candidates.isMinimal(placement.topology().rule())
-                && placement.ownership() instanceof Spans spans
+                && placement.ownership() instanceof Arcs spans
                 && (!(spans instanceof Slots) || (long) spans.cells() * spans.nodes().size() <= 1L << 27);
     }
 

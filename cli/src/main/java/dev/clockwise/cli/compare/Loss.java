@@ -31,7 +31,7 @@ public record Loss(Node lost, Node fullest, Share load) {
         }
         Topology topology = placement.topology().withEpoch(0);
         return sample(Balance.of(placement)).stream()
-                .map(node -> of(node, Balance.of(placement.next(topology.minus(node.id()))).nodes(), size))
+                .map(node -> of(node, Balance.of(placement.changedTo(topology.minus(node.id()))).nodes(), size))
                 .toList();
     }
 

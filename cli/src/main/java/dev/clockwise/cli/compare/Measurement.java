@@ -33,7 +33,7 @@ final class Measurement {
         this.topology = candidate.applyTo(scenario.topology());
         this.placement = Placement.of(topology);
         this.balance = Balance.of(placement);
-        this.joined = orMissing("join", () -> placement.next(candidate.plan(topology, topology.plus(scenario.joiner()))));
+        this.joined = orMissing("join", () -> placement.changedTo(candidate.plan(topology, topology.plus(scenario.joiner()))));
         this.keys = Movement.counting(placement, joined == null ? placement : joined);
     }
 
@@ -86,7 +86,7 @@ final class Measurement {
     private Leaves rebuilt(BinaryOperator<Topology> change, List<Node> leavers, int nodes) {
         List<Leave> leaves = new ArrayList<>();
         for (Node node : leavers) {
-            Placement after = placement.next(change.apply(topology, topology.minus(node.id())));
+            Placement after = placement.changedTo(change.apply(topology, topology.minus(node.id())));
             NodeMovement moves = NodeMovement.ofLeave(Movement.of(placement, after), node.id());
             leaves.add(new Leave(node, moves, Balance.of(after).maxOverMean()));
         }

@@ -173,7 +173,7 @@ public final class TopologyOptions {
     /** Refuses rules whose map only a file tells: a planner's would not be what another system's nodes hold. */
     private static void requireMap(PlacementRule rule, String none) {
         boolean planned = !(rule instanceof DialectRule) && Planner.of(rule).isPresent();
-        if (rule.givenPoints().isPresent() && !planned) {
+        if (rule.spaceOfGivenPoints().isPresent() && !planned) {
             String field = TopologyDocument.pointField(rule).orElse("points");
             throw new Fault(PLACEMENT + " " + rule.type() + " takes " + field + " that the nodes name, and " + none
                     + ": use a file that has them, or a placement that is planned, such as "

@@ -11,7 +11,7 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.plan.PlanReport.Side;
-import dev.clockwise.placement.Spans;
+import dev.clockwise.placement.Arcs;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +60,8 @@ final class PlanAnalysis {
 
     private boolean hasArcs() {
         return Movement.isExact(movement.before(), movement.after())
-                && movement.before().ownership() instanceof Spans
-                && movement.after().ownership() instanceof Spans;
+                && movement.before().ownership() instanceof Arcs
+                && movement.after().ownership() instanceof Arcs;
     }
 
     private List<CountedFlow> flows() {

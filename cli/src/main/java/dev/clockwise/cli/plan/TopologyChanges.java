@@ -105,7 +105,7 @@ final class TopologyChanges {
     /** Whether a node loses something only because the new rule has no use for it. */
     private boolean isLeftOut(Change change) {
         boolean emptied = change.attribute().equals("points")
-                ? after.rule().givenPoints().isEmpty()
+                ? after.rule().spaceOfGivenPoints().isEmpty()
                 : change.to() == null
                         && change.from() != null
                         && !NODE_FIELDS.contains(change.attribute())
@@ -137,7 +137,7 @@ final class TopologyChanges {
                 .filter(change -> isByPlanner(change) && !isLeftOut(change))
                 .count();
         if (mapped > 0) {
-            boolean first = before.rule().givenPoints().isEmpty();
+            boolean first = before.rule().spaceOfGivenPoints().isEmpty();
             lines.add("the planner assigned " + Wording.plural(mapped, "node") + (first ? " " : " other ")
                     + pointWord(after.rule()));
         }

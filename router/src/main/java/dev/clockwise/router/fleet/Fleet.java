@@ -125,7 +125,7 @@ public final class Fleet implements AutoCloseable {
             }
             try {
                 topology.nodes().forEach(NodeAddress::of);
-                next = View.of(view().placement().next(topology));
+                next = View.of(view().placement().changedTo(topology));
             } catch (IllegalArgumentException e) {
                 String problem = String.valueOf(e.getMessage());
                 refusal = problem;

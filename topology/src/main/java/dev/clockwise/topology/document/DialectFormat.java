@@ -46,10 +46,10 @@ record DialectFormat(Dialect dialect) implements PlacementFormat<DialectRule> {
     @Override
     public Optional<PointField> pointField() {
         DialectRule rule = dialect.rule();
-        if (rule.givenPoints().isEmpty()) {
+        if (rule.spaceOfGivenPoints().isEmpty()) {
             return Optional.empty();
         }
-        return rule.form(Topology.of()) instanceof RingRule ring && ring.hasGivenPoints()
+        return rule.resolve(Topology.of()) instanceof RingRule ring && ring.hasGivenPoints()
                 ? Optional.of(new NumberField(ring.keyHash(), "a placement of dialect " + dialect.name()))
                 : Optional.of(RangeField.SLOTS);
     }

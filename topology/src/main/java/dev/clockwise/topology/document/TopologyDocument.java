@@ -95,7 +95,7 @@ public final class TopologyDocument {
      * The field of nodes in which documents keep the points that they name under a rule; empty where they name none.
      */
     public static Optional<String> pointField(PlacementRule rule) {
-        return rule.givenPoints().isPresent()
+        return rule.spaceOfGivenPoints().isPresent()
                 ? PlacementFormats.of(rule).pointField().map(PointField::name)
                 : Optional.empty();
     }

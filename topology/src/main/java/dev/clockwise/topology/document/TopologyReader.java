@@ -1,6 +1,5 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.RefusedNodeException;
@@ -148,7 +147,7 @@ final class TopologyReader {
 
     /** Refuses what could not be placed, or not by the other system. */
     private void require(Topology topology) {
-        Footprint unused = rule.footprint(topology);
+        rule.check(topology);
         if (rule instanceof DialectRule dialect) {
             dialect.requireNumbers(topology);
         }
@@ -164,7 +163,7 @@ final class TopologyReader {
     /** Points and attributes belong to nodes where the placement says so, and nowhere else. */
     private void requirePoints() {
         Optional<PointField> taken = format.pointField();
-        Optional<Space> space = rule.givenPoints();
+        Optional<Space> space = rule.spaceOfGivenPoints();
         for (PlacedNode placed : nodes) {
             placed.requireAttributes(format, rule);
             if (taken.isPresent() && space.isPresent()) {

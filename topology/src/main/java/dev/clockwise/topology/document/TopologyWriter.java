@@ -1,6 +1,5 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
@@ -64,11 +63,11 @@ final class TopologyWriter {
                     + " nodes (was " + topology.nodes().size() + "): divide the topology; nothing was written");
         }
         topology.rule()
-                .givenPoints()
+                .spaceOfGivenPoints()
                 .ifPresentOrElse(space -> requirePoints(topology, space), () -> requireNoPoints(topology));
         requireAttributes(topology);
         requireSpelled(topology.rule());
-        Footprint unused = topology.rule().footprint(topology);
+        topology.rule().check(topology);
         if (topology.rule() instanceof DialectRule dialect) {
             dialect.requireNumbers(topology);
         }

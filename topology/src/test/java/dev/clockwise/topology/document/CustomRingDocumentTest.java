@@ -125,7 +125,7 @@ class CustomRingDocumentTest {
             String key = "{user:" + i + "}:é";
             assertThat(right.owners(key, 3)).isEqualTo(left.owners(key, 3));
         }
-        assertThat(named.rule().form(named)).isEqualTo(ring);
+        assertThat(named.rule().resolve(named)).isEqualTo(ring);
     }
 
     @ParameterizedTest
@@ -197,7 +197,7 @@ class CustomRingDocumentTest {
     void aCountThatNoDocumentKnowsIsNotWritten() {
         PointCount own = new PointCount() {
             @Override
-            public long of(Fleet fleet, BigDecimal weight) {
+            public long of(Totals fleet, BigDecimal weight) {
                 return 1;
             }
 

@@ -330,7 +330,7 @@ class DialectDocumentTest {
         PlacementRule ring = Dialects.named("perl-cache-memcached-fast")
                 .orElseThrow()
                 .rule(Map.of("distribution", "ketama"))
-                .form(Topology.of());
+                .resolve(Topology.of());
         assertThat(ring).isInstanceOf(RingRule.class);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(Topology.of(ring, List.of()), DocumentFormat.YAML))

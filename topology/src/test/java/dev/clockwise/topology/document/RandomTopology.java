@@ -155,7 +155,7 @@ final class RandomTopology {
             case 8 -> slotTable();
             default -> ring();
         };
-        Optional<Space> given = rule.givenPoints();
+        Optional<Space> given = rule.spaceOfGivenPoints();
         TreeMap<String, Node> nodes = new TreeMap<>();
         for (int i = random.nextInt(12); i > 0; i--) {
             int number = i;

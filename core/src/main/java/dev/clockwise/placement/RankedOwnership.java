@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * does. Where the {@linkplain KeyedRule whole key} decides, positions have no owners, and asking for one throws {@link
  * UnsupportedOperationException}. Immutable and safe for any thread.
  */
-public final class RankedOdds implements Odds {
+public final class RankedOwnership implements ExpectedOwnership {
 
     private static final byte[] NO_KEY = new byte[0];
 
     private final Space space;
-    private final Members members;
+    private final ActiveNodes members;
     private final Ranking ranking;
     private final Ranking.@Nullable Ranker ranker;
     /** The number, in the order of ids, of each node in the order of the list. */
@@ -31,7 +31,7 @@ public final class RankedOdds implements Odds {
     private final List<Node> listed;
     private final boolean keyed;
 
-    RankedOdds(Space space, Members members, List<Node> listed, Ranking ranking, boolean keyed) {
+    RankedOwnership(Space space, ActiveNodes members, List<Node> listed, Ranking ranking, boolean keyed) {
         this.space = space;
         this.keyed = keyed;
         this.members = members;

@@ -8,7 +8,7 @@ import dev.clockwise.Topology;
  *
  * <p>Implementations are immutable and safe for any thread.
  */
-public interface TableFill {
+public interface TableEntries {
 
     /** All that decides an entry, in a fixed form: what fingerprints cover. */
     String canonical();

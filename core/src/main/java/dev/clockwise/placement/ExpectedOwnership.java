@@ -7,12 +7,12 @@ import dev.clockwise.Share;
 import java.util.List;
 
 /**
- * Ownership that is known by expectation only: every position has an owner, but no shorter account of who owns what
- * exists than asking for each.
+ * Ownership without cells. Every position has an owner, but the only way to find it is to ask. So shares and
+ * movements are what theory expects.
  *
  * <p>Immutable and safe for any thread.
  */
-public sealed interface Odds extends Ownership permits RendezvousOdds, RankedOdds {
+public sealed interface ExpectedOwnership extends Ownership permits RendezvousOwnership, RankedOwnership {
 
     /** The share that theory gives each of {@link #nodes()}, in their order; they sum to 1 where there are any. */
     List<Share> shares();

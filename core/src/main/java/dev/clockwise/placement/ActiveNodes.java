@@ -12,14 +12,14 @@ import java.util.Map;
  * The active nodes of a topology, numbered in the order of their ids, with their failure domains. The number after the
  * last stands for no owner.
  */
-final class Members {
+final class ActiveNodes {
 
     private final Node[] nodes;
     private final int[] zoneOf;
     /** How many nodes each zone has; a node without a zone is a zone of its own. */
     private final int[] zoneSizes;
 
-    Members(Topology topology) {
+    ActiveNodes(Topology topology) {
         List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
         nodes = active.toArray(new Node[active.size() + 1]);
         nodes[active.size()] = Node.NONE;
@@ -65,7 +65,7 @@ final class Members {
     }
 
     /** The preference list of so many copies that a walk gives; see {@link #choose}. */
-    PreferenceList list(Steps walk, int cell, int steps, int copies) {
+    PreferenceList list(NodeOrder walk, int cell, int steps, int copies) {
         if (copies < 0) {
             throw new IllegalArgumentException("copies must be 0 or more (was " + copies + ")");
         }
@@ -75,20 +75,19 @@ final class Members {
     }
 
     /**
-     * Writes the preference list that a walk gives, and tells its size. A node's rank is its place among the nodes of
-     * its zone in the order of the walk; the list takes nodes by rank, then by the walk. So the first of each zone come
-     * first, then the second of each, and losing a node lets in at most one where the walk visits the others in the
-     * order in which it did. Allocates nothing.
+     * Writes the preference list that a walk gives, and tells its size. The list takes the first node of each zone in
+     * the order of the walk, then the second of each zone, and so on. So losing a node lets in at most one other.
+     * Allocates nothing.
      *
      * @param steps after how many steps the walk has seen every node
      * @param into has room for as many as are wanted
      */
-    int choose(Steps walk, int cell, int steps, Node[] into) {
+    int choose(NodeOrder walk, int cell, int steps, Node[] into) {
         int size = Math.min(into.length, count());
         if (zoneSizes.length == count()) {
             return first(walk, cell, steps, into, size);
         }
-        Met met = Met.ofThread(zoneSizes.length, count());
+        SeenNodes met = SeenNodes.ofThread(zoneSizes.length, count());
         int taken = firstOfEachZone(walk, cell, steps, into, size, met);
         met.clear();
         for (int rank = 2; taken < size; rank++) {
@@ -100,7 +99,7 @@ final class Members {
 
     /** The first nodes where each is a zone of its own. */
     @SuppressWarnings("ReferenceEquality") // there is one object for each node here
-    private int first(Steps walk, int cell, int steps, Node[] into, int size) {
+    private int first(NodeOrder walk, int cell, int steps, Node[] into, int size) {
         int taken = 0;
         for (int step = 0; taken < size && step < steps; step++) {
             Node node = nodes[walk.numberAt(cell, step)];
@@ -115,7 +114,7 @@ final class Members {
         return taken;
     }
 
-    private int firstOfEachZone(Steps walk, int cell, int steps, Node[] into, int size, Met met) {
+    private int firstOfEachZone(NodeOrder walk, int cell, int steps, Node[] into, int size, SeenNodes met) {
         int wanted = Math.min(size, zoneSizes.length);
         int taken = 0;
         for (int step = 0; taken < wanted && step < steps; step++) {
@@ -127,7 +126,7 @@ final class Members {
         return taken;
     }
 
-    private int takeRank(int rank, Steps walk, int cell, int steps, Node[] into, int before, int size, Met met) {
+    private int takeRank(int rank, NodeOrder walk, int cell, int steps, Node[] into, int before, int size, SeenNodes met) {
         int wanted = 0;
         for (int zoneSize : zoneSizes) {
             wanted += zoneSize >= rank ? 1 : 0;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Lists that are kept are those that are worked out. */
-class ListedPlacementTest {
+class KeptListsTest {
 
     private static final int COPIES = 3;
 

@@ -6,18 +6,18 @@ import java.util.Arrays;
  * Which zones and nodes a walk has met: marks of the calling thread, so that a walk allocates nothing once they have
  * grown to its topology. Empty between two walks. Not safe for several threads.
  */
-final class Met {
+final class SeenNodes {
 
-    private static final ThreadLocal<Met> OF_THREAD = ThreadLocal.withInitial(Met::new);
+    private static final ThreadLocal<SeenNodes> OF_THREAD = ThreadLocal.withInitial(SeenNodes::new);
 
     private long[] marks = new long[16];
     private int[] counts = new int[16];
 
-    private Met() {}
+    private SeenNodes() {}
 
     /** The marks of the calling thread, none set, for so many zones and nodes. */
-    static Met ofThread(int zones, int nodes) {
-        Met met = OF_THREAD.get();
+    static SeenNodes ofThread(int zones, int nodes) {
+        SeenNodes met = OF_THREAD.get();
         int words = Math.max(zones, nodes) / Long.SIZE + 1;
         if (met.marks.length < words) {
             met.marks = new long[words];

@@ -12,7 +12,7 @@ import java.util.List;
  * The points of a ring, sorted by position. A point is known by its rank in that order. Points at one position form a
  * tie, and the winner comes first.
  */
-final class Points {
+final class RingPoints {
 
     private static final int DIGIT_BITS = 11;
     private static final int DIGITS = 1 << DIGIT_BITS;
@@ -20,7 +20,7 @@ final class Points {
     /** So many upper bits tell nearly all hashes of a ring apart. */
     private static final int SORTED_BITS = 2 * DIGIT_BITS;
 
-    private final Members members;
+    private final ActiveNodes members;
     private final PointRule.Maker maker;
 
     /** Positions and owners in the order in which the points were made: node after node. */
@@ -37,7 +37,7 @@ final class Points {
     private int made;
 
     /** Makes and sorts the points. O(points) where they lie as hashes do. */
-    Points(RingRule rule, Topology topology, Members members) {
+    RingPoints(RingRule rule, Topology topology, ActiveNodes members) {
         this.members = members;
         maker = rule.pointRule().maker(topology);
         int count = rule.countPoints(maker, members.active());

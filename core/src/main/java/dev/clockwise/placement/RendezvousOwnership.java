@@ -18,13 +18,13 @@ import java.util.stream.IntStream;
  * of their rates. Where all weights are alike no logarithm is taken and nothing is cut. Lookup O(nodes); 16 bytes a
  * node. Immutable and safe for any thread.
  */
-public final class RendezvousOdds implements Odds {
+public final class RendezvousOwnership implements ExpectedOwnership {
 
     private final Space space;
-    private final Members members;
+    private final ActiveNodes members;
     private final Scores scores;
 
-    RendezvousOdds(Space space, Members members) {
+    RendezvousOwnership(Space space, ActiveNodes members) {
         this.space = space;
         this.members = members;
         this.scores = new Scores(members);

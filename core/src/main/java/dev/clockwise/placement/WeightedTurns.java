@@ -9,7 +9,7 @@ import java.util.Arrays;
  * <p>The k-th turn of a node comes in round ⌈k·w/wᵢ⌉, worked out from the one before it, so rounds in which nobody else
  * takes a turn cost nothing. O(log nodes) a turn. Not safe for several threads.
  */
-final class Turns {
+final class WeightedTurns {
 
     private final long[] weights;
     private final long greatest;
@@ -27,7 +27,7 @@ final class Turns {
      * @param weights at least one, each from 1 to 2^62
      * @param turns how many turns will be asked for, so that later rounds need not be thought of
      */
-    Turns(long[] weights, int turns) {
+    WeightedTurns(long[] weights, int turns) {
         this.weights = weights;
         this.greatest = Arrays.stream(weights).max().orElseThrow();
         this.lastRound = turns; // the heaviest takes a turn in every round
