@@ -43,8 +43,8 @@ class ExplainCommandTest {
     void aPositionInsteadOfAKey() {
         CommandRun run = CommandRun.of("explain", "-t", ExampleFiles.path("clock-face.yaml"), "--at", "99");
         assertThat(run.text())
-                .contains("walk      0x0c  A  owner  (A point 0)")
-                .contains("position  0x63 in a space of 100");
+                .contains("walk      12  A  owner  (A point 0)")
+                .contains("position  99 in a space of 100");
     }
 
     private static final String TAGGED = "{ type: slot-table }";
