@@ -15,7 +15,6 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.cli.up.UpCommand;
 import dev.clockwise.topology.document.DocumentException;
@@ -73,8 +72,7 @@ public final class Clockwise implements Runnable {
         } catch (Output.ReaderGone | Fault e) {
             code = fault(terminal, command, e);
         } catch (OutOfMemoryError e) {
-            terminal.error()
-                    .println("clockwise: not enough memory (was limited to "
+            terminal.tell("clockwise: not enough memory (was limited to "
                             + (Runtime.getRuntime().maxMemory() >> 20)
                             + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or lower points or weights");
             code = Exit.FAULT;
@@ -130,7 +128,7 @@ public final class Clockwise implements Runnable {
         String verb = command.getCommandSpec().qualifiedName();
         String line = String.valueOf(thrown.getMessage()).replaceAll("\\R", " ");
         String help = thrown instanceof ParameterException ? suggestion(thrown) + " (see " + verb + " --help)" : "";
-        terminal.error().println(verb + ": " + Text.plain(line) + help);
+        terminal.tell(verb + ": " + line + help);
         return Exit.FAULT;
     }
 

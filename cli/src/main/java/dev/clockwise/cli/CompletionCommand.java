@@ -25,6 +25,6 @@ final class CompletionCommand implements Runnable {
 
     @Override
     public void run() {
-        terminal.out().line(AutoComplete.bash("clockwise", spec.root().commandLine()));
+        terminal.out().print(AutoComplete.bash("clockwise", spec.root().commandLine()));
     }
 }

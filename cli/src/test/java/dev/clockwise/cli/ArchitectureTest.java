@@ -1,7 +1,12 @@
 package dev.clockwise.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
 import dev.clockwise.testkit.ModuleArchitecture;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** The rules of construction of the command line. */
 class ArchitectureTest extends ModuleArchitecture {
@@ -43,7 +48,6 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.node",
                         "dev.clockwise.server..",
-                        "dev.clockwise.wire",
                         "ch.qos.logback..",
                         "com.dynatrace.hash4j..",
                         "java.io",
@@ -53,7 +57,6 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.nio",
                         "java.nio.charset",
                         "java.nio.file..",
-                        "java.security",
                         "java.time..",
                         "java.util",
                         "java.util.concurrent..",
@@ -63,8 +66,17 @@ class ArchitectureTest extends ModuleArchitecture {
                         "org.apache.datasketches..",
                         "org.jspecify.annotations",
                         "org.slf4j",
-                        "org.snakeyaml.engine..",
-                        "picocli",
-                        "tools.jackson.core.."));
+                        "picocli"));
+    }
+
+    /** There is one exception: check asks compare what the loss of a node does. */
+    @Test
+    void noVerbKnowsAnother() {
+        slices().matching("dev.clockwise.cli.(*)")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(alwaysTrue(), resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options"))
+                .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
+                .check(classes);
     }
 }

@@ -2,8 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.cli.terminal.Units;
+import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -73,10 +72,10 @@ class ChoosingTest {
         JsonNode join = placement.get("join");
         double needless = share(join.get("needless")) / share(join.get("ideal"));
         return List.of(
-                Text.ratio(placement.get("balance").get("maxOverMean").asDouble()),
-                Text.ratio(placement.get("loss").get("maxOverMean").asDouble()),
+                Wording.ratio(placement.get("balance").get("maxOverMean").asDouble()),
+                Wording.ratio(placement.get("loss").get("maxOverMean").asDouble()),
                 String.format(Locale.ROOT, "%.1f %%", 100 * needless),
-                Units.bytes(placement.get("bytes").asLong()));
+                Wording.bytes(placement.get("bytes").asLong()));
     }
 
     private static double share(JsonNode part) {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Share;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.testkit.Peer;
+import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -142,7 +142,7 @@ class LessonFiguresTest extends InBrowser {
             browser.press(points == 1 ? "Home" : "ArrowRight");
             rest("--points " + points + " ");
             assertRows();
-            assertThat(text(".core b")).isEqualTo(Text.count(points));
+            assertThat(text(".core b")).isEqualTo(Wording.count(points));
             assertThat(texts(".pin")).hasSize(points <= 3 ? 5 * points : 0);
             if (published.containsKey(points)) {
                 assertThat(texts(".figure")).containsAll(published.get(points));

@@ -4,20 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Balance;
-import dev.clockwise.KeyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
-import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.plan.ModuloCount;
-import dev.clockwise.hash.HashFunction;
-import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -323,28 +316,6 @@ class PlanCommandTest {
                         line -> Integer.parseInt(line.substring("user:".length(), line.indexOf('\t')))));
         for (String line : moved.subList(0, 5)) {
             assertThat(many.text()).contains(line.substring(0, line.indexOf('\t')) + " (");
-        }
-    }
-
-    @Test
-    void moduloIsCountedInEverySpace() {
-        Topology before = Topology.of(
-                Node.of("a"),
-                Node.of("b").withWeight(2),
-                Node.of("c"),
-                Node.of("z").withWeight(0));
-        Topology after = before.plus(Node.of("d"));
-        for (Space space : List.of(Space.bits(32), Space.modulus(100), Space.bits(128))) {
-            ModuloRule rule = new ModuloRule(PositionHash.of(HashFunction.MD5, space));
-            KeyMovement counted = Movement.counting(rule.place(before), rule.place(after));
-            ModuloCount modulo = ModuloCount.of(rule.place(before), rule.place(after));
-            assertThat(modulo).isNotNull();
-            for (int i = 0; i < 2_000; i++) {
-                byte[] key = ("user:" + i).getBytes(StandardCharsets.UTF_8);
-                counted.add(key);
-                modulo.add(key, 0, key.length);
-            }
-            assertThat(modulo.moved()).isEqualTo(counted.moved()).isPositive();
         }
     }
 

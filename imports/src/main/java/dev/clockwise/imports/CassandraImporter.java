@@ -3,7 +3,6 @@ package dev.clockwise.imports;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -72,7 +71,7 @@ final class CassandraImporter {
         int status = indexOfStatus(words);
         if (status < 0 || words.size() < status + 3) {
             throw address.error("a row must have an address, a rack, Up or Down, a state and a token last (was "
-                    + Shown.quoted(rest(words, 0)) + ")");
+                    + Wording.quoted(rest(words, 0)) + ")");
         }
         Word word = words.get(words.size() - 1);
         if (!TOKEN.matcher(word.text()).matches()) {
@@ -101,7 +100,7 @@ final class CassandraImporter {
     }
 
     private static void tellOf(Pool pool, Word address, Word status, Word state) {
-        String node = "node " + Shown.quoted(address.text());
+        String node = "node " + Wording.quoted(address.text());
         if (status.is("Down")) {
             pool.note(status.place(), node + " is down; it owns its ranges all the same");
         }
@@ -111,7 +110,7 @@ final class CassandraImporter {
             default ->
                 pool.warn(
                         state.place(),
-                        node + " is " + Shown.cut(state.text()) + ": writes go to the owners before and after that");
+                        node + " is " + Wording.brief(state.text()) + ": writes go to the owners before and after that");
         }
     }
 
@@ -161,8 +160,8 @@ final class CassandraImporter {
                             Word other = owners.putIfAbsent(token, member.address);
                             if (other != null) {
                                 throw word.error("token " + token + " must belong to one node (is that of "
-                                        + Shown.quoted(other.text()) + " in line "
-                                        + other.place().line() + " and of " + Shown.quoted(member.address.text()) + ")");
+                                        + Wording.quoted(other.text()) + " in line "
+                                        + other.place().line() + " and of " + Wording.quoted(member.address.text()) + ")");
                             }
                         })));
     }

@@ -2,7 +2,6 @@ package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +55,7 @@ public record Configuration(String name, List<Pool> pools) {
     public Pool pool(String poolName) {
         List<String> names = pools.stream().map(Pool::name).toList();
         if (!names.contains(poolName)) {
-            throw new DocumentException(name, "has no pool " + Shown.quoted(poolName) + ": it has "
+            throw new DocumentException(name, "has no pool " + Wording.quoted(poolName) + ": it has "
                     + (names.isEmpty() ? "none" : Wording.list(names, 20)));
         }
         return pools.get(names.indexOf(poolName));

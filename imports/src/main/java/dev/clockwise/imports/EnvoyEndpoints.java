@@ -2,9 +2,9 @@ package dev.clockwise.imports;
 
 import dev.clockwise.Node;
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.text.Wording;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -97,8 +97,8 @@ final class EnvoyEndpoints {
         if (health != null && sick) {
             pool.note(
                     health.place(),
-                    "endpoint " + Shown.quoted(address) + " weighs 0 here: its health_status is "
-                            + Shown.cut(health.text()));
+                    "endpoint " + Wording.quoted(address) + " weighs 0 here: its health_status is "
+                            + Wording.brief(health.text()));
         }
         String label = label(place, described, endpoint, address);
         pool.node(place, place.check(() -> {
@@ -128,11 +128,11 @@ final class EnvoyEndpoints {
             if (type.endsWith("_DNS")) {
                 return host(address);
             }
-            pool.refuse(place, "use_hostname_for_hashing needs a hostname of endpoint " + Shown.quoted(address));
+            pool.refuse(place, "use_hostname_for_hashing needs a hostname of endpoint " + Wording.quoted(address));
         } else if (type.endsWith("_DNS") && !isIp(address)) {
             pool.refuse(
                     place,
-                    "the points of " + Shown.quoted(address)
+                    "the points of " + Wording.quoted(address)
                             + " are made from the address that its name resolves to: write"
                             + " addresses in place of names");
         }

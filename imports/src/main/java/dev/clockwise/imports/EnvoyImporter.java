@@ -1,9 +1,9 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Sequence;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +56,7 @@ final class EnvoyImporter {
         for (Value cluster : clusters(root)) {
             Pool pool = pool(cluster.mapping("a cluster"));
             if (!names.add(pool.name())) {
-                throw cluster.place().error("cluster " + Shown.quoted(pool.name()) + " was given twice");
+                throw cluster.place().error("cluster " + Wording.quoted(pool.name()) + " was given twice");
             }
             pools.add(pool);
         }

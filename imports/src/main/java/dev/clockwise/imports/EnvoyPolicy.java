@@ -1,9 +1,9 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ record EnvoyPolicy(boolean useHostname, boolean weighsLocalities) {
             }
             default -> {
                 pool.refuse(
-                        policy.place(), "lb_policy " + Shown.cut(policy.text()) + " does not place keys by a hash");
+                        policy.place(), "lb_policy " + Wording.brief(policy.text()) + " does not place keys by a hash");
                 yield null;
             }
         };
@@ -80,7 +80,7 @@ record EnvoyPolicy(boolean useHostname, boolean weighsLocalities) {
             }
             pool.refuse(
                     type == null ? each.place() : type.place(),
-                    "its first policy is " + Shown.quoted(name)
+                    "its first policy is " + Wording.quoted(name)
                             + ", which does not place keys by a hash as RingHash and Maglev do");
             return null;
         }

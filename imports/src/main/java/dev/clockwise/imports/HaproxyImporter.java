@@ -2,7 +2,7 @@ package dev.clockwise.imports;
 
 import dev.clockwise.Node;
 import dev.clockwise.imports.HaproxySettings.ServerOptions;
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -93,7 +93,7 @@ final class HaproxyImporter {
                     takeCondition(first);
                 } else if (!begun) {
                     throw first.error("a configuration of HAProxy must begin with a section such as backend (was "
-                            + Shown.quoted(first.text()) + ")");
+                            + Wording.quoted(first.text()) + ")");
                 } else if (pool != null || inDefaults) {
                     take(words);
                     if (PLACING.contains(first.text())) {
@@ -139,7 +139,7 @@ final class HaproxyImporter {
             }
             Word name = words.get(1);
             if (!names.add(name.text())) {
-                throw name.error("section " + Shown.quoted(name.text()) + " was given twice");
+                throw name.error("section " + Wording.quoted(name.text()) + " was given twice");
             }
             pool = new Pool(name.text(), name.place());
         }
@@ -152,7 +152,7 @@ final class HaproxyImporter {
             Word base = words.get(from + 1);
             HaproxySettings found = named.get(base.text());
             if (found == null) {
-                throw base.error("no defaults section above is named " + Shown.quoted(base.text()));
+                throw base.error("no defaults section above is named " + Wording.quoted(base.text()));
             }
             return found;
         }
@@ -200,7 +200,7 @@ final class HaproxyImporter {
         private void leaveVariable(Word variable) {
             settings.leaveOut(told -> told.note(
                     variable.place(),
-                    "the environment variable " + Shown.cut(variable.text())
+                    "the environment variable " + Wording.brief(variable.text())
                             + " stands as it is spelled, for its value is not known here"));
         }
 
@@ -304,7 +304,7 @@ final class HaproxyImporter {
                     key.place(),
                     "hash-key " + key.text() + " needs "
                             + (key.is("guid") ? "a guid" : port ? "an IPv4 address and a port" : "an IPv4 address")
-                            + " of server " + Shown.quoted(server.name()));
+                            + " of server " + Wording.quoted(server.name()));
             return node;
         }
 
@@ -313,7 +313,7 @@ final class HaproxyImporter {
             if (options.agent != null) {
                 pool.warn(options.agent.place(), "agent-check was left out: the agent may give the server another weight");
             }
-            String name = Shown.quoted(server.name());
+            String name = Wording.quoted(server.name());
             if (options.backup) {
                 pool.note(
                         server.place(),

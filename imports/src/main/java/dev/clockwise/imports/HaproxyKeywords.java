@@ -1,6 +1,6 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -92,6 +92,6 @@ final class HaproxyKeywords {
     }
 
     private static void warn(Pool pool, Word word, String why) {
-        pool.warn(word.place(), Shown.cut(word.text()) + " was left out: " + why);
+        pool.warn(word.place(), Wording.brief(word.text()) + " was left out: " + why);
     }
 }

@@ -1,7 +1,7 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -61,7 +61,7 @@ final class HaproxyRule {
     }
 
     private static String key(List<Word> balance) {
-        return Shown.cut(balance.stream().skip(1).map(Word::text).collect(Collectors.joining(" ")));
+        return Wording.brief(balance.stream().skip(1).map(Word::text).collect(Collectors.joining(" ")));
     }
 
     private static void placeByHash(Pool pool, List<Word> hashType) {
@@ -93,7 +93,7 @@ final class HaproxyRule {
         if (hashType.size() > 4) {
             throw hashType.get(4)
                     .error("hash-type has at most a method, a function and a modifier (was followed by "
-                            + Shown.quoted(hashType.get(4).text()) + ")");
+                            + Wording.quoted(hashType.get(4).text()) + ")");
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -138,7 +138,7 @@ final class HaproxySettings {
         private static Word value(List<Word> words, int index) {
             if (index >= words.size()) {
                 throw words.get(index - 1)
-                        .error(Shown.quoted(words.get(index - 1).text())
+                        .error(Wording.quoted(words.get(index - 1).text())
                                 + " must stand before a value (was the end of the line)");
             }
             return words.get(index);

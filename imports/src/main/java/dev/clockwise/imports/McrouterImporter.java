@@ -3,10 +3,10 @@ package dev.clockwise.imports;
 import dev.clockwise.Node;
 import dev.clockwise.imports.McrouterRoutes.Use;
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Sequence;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class McrouterImporter {
         List<Pool> read = new ArrayList<>();
         if (pools != null) {
             pools.mapping("pools").fields().forEach((name, field) -> {
-                Mapping settings = field.value().mapping("pool " + Shown.quoted(name));
+                Mapping settings = field.value().mapping("pool " + Wording.quoted(name));
                 read.add(pool(new Word(name, field.name()), settings, routes));
             });
         }
@@ -93,7 +93,7 @@ final class McrouterImporter {
         if (dialect == null) {
             pool.refuse(
                     place,
-                    "hash_func " + Shown.cut(function) + " is none of "
+                    "hash_func " + Wording.brief(function) + " is none of "
                             + String.join(
                                     ", ", DIALECTS.keySet().stream().sorted().toList()));
             return;
@@ -104,7 +104,7 @@ final class McrouterImporter {
         if (salt != null && !salt.text().isEmpty()) {
             pool.warn(
                     salt.place(),
-                    "salt " + Shown.quoted(salt.text())
+                    "salt " + Wording.quoted(salt.text())
                             + " was left out: put it behind the keys that you ask for, as mcrouter does"
                             + " before it hashes");
         }

@@ -5,11 +5,10 @@ import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.ExpectedOwnership;
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Whether the hash of keys reaches only a part of what the servers share, so that few of them get all keys. */
@@ -42,9 +41,9 @@ final class NarrowHash {
                 .orElseThrow();
         String has = most.share().toPercent(1);
         String asked = most.ideal().toPercent(1);
-        return Optional.of("the hash of keys has " + String.format(Locale.ROOT, "%,d", values) + " values on a ring of "
+        return Optional.of("the hash of keys has " + Wording.count(values) + " values on a ring of "
                 + hash.space()
-                + " positions, so that " + Shown.quoted(most.node().id()) + " gets " + has
+                + " positions, so that " + Wording.quoted(most.node().id()) + " gets " + has
                 + " of all keys" + (has.equals(asked) ? "" : ", not " + asked)
                 + (none == 0 ? "" : ", which leaves none for " + none + " of " + active.size() + " servers") + " ("
                 + balance.method() + "): choose a hash as wide as the ring");

@@ -3,7 +3,7 @@ package dev.clockwise.imports;
 import dev.clockwise.Node;
 import dev.clockwise.imports.NginxStatements.End;
 import dev.clockwise.imports.NginxStatements.Statement;
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -55,7 +55,7 @@ final class NginxImporter {
                 case FILE -> {
                     if (!open.isEmpty()) {
                         throw next.place()
-                                .error("the block of " + Shown.quoted(open.peek().name()) + " in line "
+                                .error("the block of " + Wording.quoted(open.peek().name()) + " in line "
                                         + open.peek().place().line() + " must end with } (was the end of the file)");
                     }
                     return pools;
@@ -89,7 +89,7 @@ final class NginxImporter {
         }
         Word name = head.words().get(1);
         if (!names.add(name.text())) {
-            throw name.error("upstream " + Shown.quoted(name.text()) + " was given twice");
+            throw name.error("upstream " + Wording.quoted(name.text()) + " was given twice");
         }
         Pool pool = new Pool(name.text(), head.place());
         @Nullable Statement method = null;
@@ -97,11 +97,11 @@ final class NginxImporter {
         for (Statement next = statements.next(); next.end() != End.CLOSES; next = statements.next()) {
             if (next.end() != End.SIMPLE) {
                 throw next.place()
-                        .error("upstream " + Shown.quoted(name.text())
+                        .error("upstream " + Wording.quoted(name.text())
                                 + " must end with } and hold simple statements (was "
                                 + (next.end() == End.FILE
                                         ? "the end of the file"
-                                        : "the block " + Shown.quoted(next.name()))
+                                        : "the block " + Wording.quoted(next.name()))
                                 + ")");
             }
             if (next.name().equals("hash") || METHODS.contains(next.name())) {
@@ -170,7 +170,7 @@ final class NginxImporter {
         pool.dialect(consistent ? "nginx-consistent" : "nginx-hash");
         pool.note(
                 method.place(),
-                "a key here is the value of " + Shown.cut(words.get(1).text()));
+                "a key here is the value of " + Wording.brief(words.get(1).text()));
         if (stream) {
             pool.warn(
                     method.place(),
@@ -204,22 +204,22 @@ final class NginxImporter {
                 case "drain" ->
                     pool.warn(
                             word.place(),
-                            "drain was left out: nginx gives " + Shown.quoted(server.text()) + " no more keys");
+                            "drain was left out: nginx gives " + Wording.quoted(server.text()) + " no more keys");
                 case "max_conns", "max_fails", "fail_timeout", "resolve", "service", "route", "slow_start", "sid" ->
                     pool.ignore(word.place(), key);
-                default -> pool.unknown(word.place(), Shown.cut(key) + " of server " + Shown.quoted(server.text()));
+                default -> pool.unknown(word.place(), Wording.brief(key) + " of server " + Wording.quoted(server.text()));
             }
         }
         if (backup) {
             pool.note(
                     server.place(),
-                    "backup server " + Shown.quoted(server.text()) + " was left out: nginx gives it no key by its hash");
+                    "backup server " + Wording.quoted(server.text()) + " was left out: nginx gives it no key by its hash");
             return;
         }
         if (!consistent && !NUMERIC.matcher(server.text()).matches()) {
             pool.note(
                     server.place(),
-                    "if " + Shown.quoted(server.text())
+                    "if " + Wording.quoted(server.text())
                             + " has several addresses, nginx counts it once for each; it is taken"
                             + " here to have one");
         }

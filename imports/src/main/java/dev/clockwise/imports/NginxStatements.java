@@ -1,7 +1,7 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class NginxStatements {
             if (index == text.length()) {
                 if (!words.isEmpty()) {
                     throw here.error("a statement must end with ; or { (was the end of the file, after "
-                            + Shown.quoted(words.get(0).text()) + ")");
+                            + Wording.quoted(words.get(0).text()) + ")");
                 }
                 return new Statement(words, End.FILE, here);
             }
@@ -70,7 +70,7 @@ final class NginxStatements {
             if (c == '}') {
                 if (!words.isEmpty()) {
                     throw here.error("a statement must end with ; or { (was }, after "
-                            + Shown.quoted(words.get(0).text()) + ")");
+                            + Wording.quoted(words.get(0).text()) + ")");
                 }
                 advance();
                 return new Statement(words, End.CLOSES, here);
@@ -164,7 +164,7 @@ final class NginxStatements {
         while (depth > 0) {
             if (index == text.length()) {
                 throw statement.place.error(
-                        "the block of " + Shown.quoted(statement.name()) + " must end with } (was the end of the file)");
+                        "the block of " + Wording.quoted(statement.name()) + " must end with } (was the end of the file)");
             }
             char c = advance();
             if (c == '"' || c == '\'') {

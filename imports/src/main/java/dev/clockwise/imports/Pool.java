@@ -10,7 +10,6 @@ import dev.clockwise.dialect.Dialects;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -85,7 +84,7 @@ public final class Pool {
     /** Adds a server at the end. A pool with two servers of one name has no topology. */
     void node(Place at, Node node) {
         if (nodes.putIfAbsent(node.id(), node) != null) {
-            refuse(at, "its servers must be distinct (" + Shown.quoted(node.id()) + " was given twice)");
+            refuse(at, "its servers must be distinct (" + Wording.quoted(node.id()) + " was given twice)");
         }
         places.putIfAbsent(node.id(), at);
     }
@@ -127,12 +126,12 @@ public final class Pool {
 
     /** Lists a setting in the note about ignored settings. */
     void ignore(Place at, String setting) {
-        ignored.computeIfAbsent(Shown.cut(setting), unused -> new TreeSet<>()).add(at.line());
+        ignored.computeIfAbsent(Wording.brief(setting), unused -> new TreeSet<>()).add(at.line());
     }
 
     /** Warns of an unknown setting, because it may move keys. */
     void unknown(Word setting) {
-        unknown(setting.place(), Shown.cut(setting.text()));
+        unknown(setting.place(), Wording.brief(setting.text()));
     }
 
     /** The same, for a setting of several words. */
@@ -144,14 +143,14 @@ public final class Pool {
     void overridden(Word by, Word setting) {
         note(
                 setting.place(),
-                Shown.cut(setting.text()) + " was left out: the one in line "
+                Wording.brief(setting.text()) + " was left out: the one in line "
                         + by.place().line() + " takes its place");
     }
 
     /** Says that the pool has no topology. The first reason counts. */
     void refuse(Place at, String reason) {
         if (refusal == null) {
-            refusal = at.error("pool " + Shown.quoted(name) + " has no topology: " + reason);
+            refusal = at.error("pool " + Wording.quoted(name) + " has no topology: " + reason);
             this.reason = reason;
         }
     }

@@ -1,6 +1,6 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -49,7 +49,7 @@ final class RedisNodesImporter {
             masters.pool()
                     .note(
                             id.place(),
-                            "node " + Shown.quoted(address) + " was left out: it is no member yet ("
+                            "node " + Wording.quoted(address) + " was left out: it is no member yet ("
                                     + words.get(2).text() + ")");
             return;
         }
@@ -57,7 +57,7 @@ final class RedisNodesImporter {
             masters.pool()
                     .note(
                             id.place(),
-                            "node " + Shown.quoted(address)
+                            "node " + Wording.quoted(address)
                                     + " is said to fail; it keeps its slots until a replica takes them");
         }
         BitSet slots = new BitSet();
@@ -66,7 +66,7 @@ final class RedisNodesImporter {
                 masters.pool()
                         .warn(
                                 word.place(),
-                                "slot " + Shown.quoted(word.text())
+                                "slot " + Wording.quoted(word.text())
                                         + " is on its way: some of its keys are at the other node");
             } else {
                 addSlots(slots, word);

@@ -1,6 +1,6 @@
 package dev.clockwise.imports;
 
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 
 /**
  * Something about a configuration that its topology does not say.
@@ -13,7 +13,7 @@ public record Remark(int line, boolean isWarning, String text) {
 
     /** Escapes the text, because parts of it come from the configuration. */
     public Remark {
-        text = Shown.line(text);
+        text = Wording.plain(text);
     }
 
     /** {@code note: …} or {@code warning: …}, on one line. */

@@ -2,9 +2,9 @@ package dev.clockwise.imports;
 
 import dev.clockwise.Node;
 import dev.clockwise.hash.HashTag;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class TwemproxyImporter {
     static List<Pool> read(Source source) {
         List<Pool> pools = new ArrayList<>();
         source.yaml().mapping("a configuration").fields().forEach((name, field) -> {
-            Mapping settings = field.value().mapping("pool " + Shown.quoted(name));
+            Mapping settings = field.value().mapping("pool " + Wording.quoted(name));
             pools.add(pool(new Word(name, field.name()), settings));
         });
         return pools;

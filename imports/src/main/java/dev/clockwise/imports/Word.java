@@ -2,9 +2,9 @@ package dev.clockwise.imports;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Place;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Scalar;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -35,7 +35,7 @@ record Word(String text, Place place) {
 
     /** The error that something else was expected here. */
     DocumentException isNot(String what, String expected) {
-        return error(what + " must be " + expected + " (was " + Shown.quoted(text) + ")");
+        return error(what + " must be " + expected + " (was " + Wording.quoted(text) + ")");
     }
 
     /** The whole number that the word is. */

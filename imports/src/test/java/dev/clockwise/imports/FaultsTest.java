@@ -68,7 +68,7 @@ class FaultsTest {
 
     @Test
     void aNameThatWouldBreakTheLineIsEscaped() {
-        assertThatThrownBy(() -> Source.of("a\nb", new byte[] {0})).hasMessageStartingWith("a\\u000ab:1:1: ");
+        assertThatThrownBy(() -> Source.of("a\nb", new byte[] {0})).hasMessageStartingWith("a\\x0ab:1:1: ");
         assertThat(Samples.ofText("\ufeffa: 1").text()).isEqualTo("a: 1");
     }
 

@@ -1,6 +1,6 @@
 package dev.clockwise.topology;
 
-import dev.clockwise.topology.document.Shown;
+import dev.clockwise.topology.text.Wording;
 
 /** A change that was refused because another one came first. Read the current topology and decide again. Immutable. */
 public final class EpochConflictException extends RuntimeException {
@@ -12,7 +12,7 @@ public final class EpochConflictException extends RuntimeException {
 
     /** A change that expected one epoch and found another. */
     public EpochConflictException(String source, long expected, long actual) {
-        super(Shown.line(source) + ": the topology must be at epoch " + expected + " for this change (was at epoch "
+        super(Wording.plain(source) + ": the topology must be at epoch " + expected + " for this change (was at epoch "
                 + actual + "): read it again and decide anew; nothing was changed");
         this.expected = expected;
         this.actual = actual;

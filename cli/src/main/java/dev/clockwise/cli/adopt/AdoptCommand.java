@@ -74,7 +74,7 @@ public final class AdoptCommand implements Callable<Integer> {
                 prove(named.topology(), adopted));
         if (out == null) {
             terminal.out().print(TopologyDocument.write(adopted, DocumentFormat.YAML));
-            terminal.error().println(AdoptText.proof(report));
+            terminal.tell(AdoptText.proof(report));
             return Exit.FINE;
         }
         boolean json = out.toString().toLowerCase(Locale.ROOT).endsWith(".json");
@@ -87,8 +87,8 @@ public final class AdoptCommand implements Callable<Integer> {
             }
             files.commit();
         }
-        terminal.out().line(AdoptText.proof(report));
-        terminal.out().line(AdoptText.written(report, out));
+        terminal.line(AdoptText.proof(report));
+        terminal.line(AdoptText.written(report, out));
         return Exit.FINE;
     }
 

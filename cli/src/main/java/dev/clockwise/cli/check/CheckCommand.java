@@ -10,7 +10,6 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -121,7 +120,7 @@ public final class CheckCommand implements Callable<Integer> {
         for (String list : accepted) {
             for (String name : list.split(",", -1)) {
                 names.add(FindingName.parse(name)
-                        .orElseThrow(() -> new Fault("--accept knows no finding \"" + Wording.plain(name)
+                        .orElseThrow(() -> new Fault("--accept knows no finding \"" + name
                                 + "\": name one of " + String.join(", ", FindingName.names()))));
             }
         }

@@ -3,6 +3,7 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.check.KeyReport.HeavyKey;
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.text.Wording;
@@ -23,7 +24,7 @@ final class CheckText {
 
     void print() {
         Topology topology = report.topology();
-        line(terminal.bold(Wording.plain(report.name())) + ": " + topology.rule().type() + " over "
+        terminal.line(Styled.bold(report.name()), ": " + topology.rule().type() + " over "
                 + Wording.plural(topology.nodes().size(), "node") + ", " + Wording.copies(topology.replicas())
                 + " of each key, epoch " + topology.epoch());
         findings();
@@ -37,47 +38,43 @@ final class CheckText {
         }
     }
 
-    private void line(String text) {
-        terminal.out().line(text);
-    }
-
     private void findings() {
         for (Finding finding : report.findings()) {
-            line("");
+            terminal.line();
             boolean accepted = report.isAccepted(finding);
             String name = finding.name().toString();
-            line(accepted ? terminal.dim(name + " (accepted)") : terminal.bold(terminal.warning(name)));
+            terminal.line(accepted ? Styled.dim(name + " (accepted)") : Styled.boldWarning(name));
             field("found", finding.found(), accepted);
             field("limit", finding.limit(), accepted);
             field("remedy", finding.remedy(), accepted);
         }
-        line("");
+        terminal.line();
         long accepted = report.findings().size() - report.count();
         String count = report.count() == 0 ? "No findings" : Wording.plural(report.count(), "finding");
-        line(terminal.bold(count + (accepted == 0 ? "." : ", " + Wording.count(accepted) + " accepted.")));
+        terminal.line(Styled.bold(count + (accepted == 0 ? "." : ", " + Wording.count(accepted) + " accepted.")));
     }
 
     private void field(String name, String text, boolean dim) {
-        String shown = "  " + name + " ".repeat(8 - name.length()) + Wording.plain(text);
-        line(dim ? terminal.dim(shown) : shown);
+        String shown = "  " + name + " ".repeat(8 - name.length()) + text;
+        terminal.line(dim ? Styled.dim(shown) : shown);
     }
 
     private void keys(KeyReport keys) {
-        line("");
-        line(terminal.bold("Keys") + ": " + Wording.plural(keys.accesses(), "access", "accesses") + " of about "
+        terminal.line();
+        terminal.line(Styled.bold("Keys"), ": " + Wording.plural(keys.accesses(), "access", "accesses") + " of about "
                 + Wording.plural(keys.distinct(), "different key")
                 + (keys.isTagged() ? ", with " + Wording.plural(keys.distinctParts(), "different hashed part") : ""));
-        line("Verdict: " + keys.verdict());
+        terminal.line("Verdict: " + keys.verdict());
         if (!keys.keys().isEmpty()) {
-            line("");
+            terminal.line();
             heavy("HEAVIEST KEYS", keys, keys.keys(), keys.keyError());
         }
         if (!keys.prefixes().isEmpty()) {
-            line("");
+            terminal.line();
             heavy("HEAVIEST PREFIXES", keys, keys.prefixes(), keys.prefixError());
         }
         if (keys.keys().isEmpty()) {
-            line("no key has more than 0.1 % of the accesses");
+            terminal.line("no key has more than 0.1 % of the accesses");
         }
     }
 
@@ -94,7 +91,7 @@ final class CheckText {
                     where(each));
         }
         table.print(terminal);
-        line(
+        terminal.line(
                 error == 0
                         ? "counted exactly"
                         : "counted in bounded memory: each was accessed at most " + Wording.count(error) + " times more");
@@ -111,11 +108,11 @@ final class CheckText {
     }
 
     private void load(LoadReport load) {
-        line("");
-        line(terminal.bold("Load") + ": max/mean " + Wording.ratio(load.fullest().ratio()) + " (measured)");
+        terminal.line();
+        terminal.line(Styled.bold("Load"), ": max/mean " + Wording.ratio(load.fullest().ratio()) + " (measured)");
         LoadReport.Proposal proposal = load.proposal();
         if (proposal == null) {
-            line("No other weights are proposed: " + load.whyNone() + ".");
+            terminal.line("No other weights are proposed: " + load.whyNone() + ".");
             return;
         }
         Table table = new Table("NODE", ">LOAD", ">TARGET", ">WEIGHT", ">PROPOSED");
@@ -130,12 +127,12 @@ final class CheckText {
         table.print(terminal);
         int more = load.nodes().size() - LISTED;
         if (more > 0) {
-            line("… and " + Wording.plural(more, "more node") + " (--json lists all, and the command)");
+            terminal.line("… and " + Wording.plural(more, "more node") + " (--json lists all, and the command)");
         }
-        line("These weights move " + Wording.percent(proposal.moved()) + " of keys (" + proposal.method() + "). See how:");
-        line("  " + (more > 0 ? "clockwise plan … --weight ID=WEIGHT …" : proposal.command()));
-        line("One step changes a weight at most " + LoadReport.MOST_FACTOR + "-fold. It does not help against a hot key.");
-        line("Measure again after the change. Then add this option, which says what the nodes can take:");
-        line("  " + (more > 0 ? "--size ID=OLD_WEIGHT,…" : proposal.sizeOption()));
+        terminal.line("These weights move " + Wording.percent(proposal.moved()) + " of keys (" + proposal.method() + "). See how:");
+        terminal.line("  " + (more > 0 ? "clockwise plan … --weight ID=WEIGHT …" : proposal.command()));
+        terminal.line("One step changes a weight at most " + LoadReport.MOST_FACTOR + "-fold. It does not help against a hot key.");
+        terminal.line("Measure again after the change. Then add this option, which says what the nodes can take:");
+        terminal.line("  " + (more > 0 ? "--size ID=OLD_WEIGHT,…" : proposal.sizeOption()));
     }
 }

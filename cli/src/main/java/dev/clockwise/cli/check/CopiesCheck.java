@@ -35,7 +35,7 @@ final class CopiesCheck implements Check {
         boolean isDrained = input.topology().nodes().size() > active;
         return new Finding(
                 FindingName.COPIES_OVER_NODES,
-                Wording.count(copies) + (copies == 1 ? " copy" : " copies") + " of each key on "
+                Wording.copies(copies) + " of each key on "
                         + Wording.plural(active, "active node"),
                 active,
                 "at least " + Wording.plural(copies, "active node"),

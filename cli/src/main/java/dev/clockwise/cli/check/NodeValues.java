@@ -3,7 +3,7 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.Arguments;
-import dev.clockwise.cli.options.NamedNode;
+import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.text.Wording;
 import java.math.BigDecimal;
@@ -26,12 +26,12 @@ final class NodeValues {
             for (String each : Arguments.text(option, list).split(",", -1)) {
                 int equals = each.lastIndexOf('=');
                 if (equals < 1) {
-                    throw new Fault(option + " must be ID=VALUE,… (was \"" + Wording.plain(each) + "\")");
+                    throw new Fault(option + " must be ID=VALUE,… (was \"" + each + "\")");
                 }
                 String id = requireActive(option, each.substring(0, equals), topology)
                         .id();
                 if (values.put(id, value(option, id, each.substring(equals + 1))) != null) {
-                    throw new Fault(option + " names node \"" + Wording.plain(id) + "\" twice: name it once");
+                    throw new Fault(option + " names node \"" + id + "\" twice: name it once");
                 }
             }
         }
@@ -39,28 +39,28 @@ final class NodeValues {
     }
 
     private static Node requireActive(String option, String id, Topology topology) {
-        Node node = NamedNode.of(topology, id)
-                .orElseThrow(() -> new Fault(option + " names node \"" + Wording.plain(id)
+        Node node = TopologyOptions.findNode(topology, id)
+                .orElseThrow(() -> new Fault(option + " names node \"" + id
                         + "\", which is not in the topology: name one that is"));
         if (!node.isActive()) {
             throw new Fault(
-                    option + " names node \"" + Wording.plain(id) + "\", which is drained (weight 0): leave it out");
+                    option + " names node \"" + id + "\", which is drained (weight 0): leave it out");
         }
         return node;
     }
 
     private static BigDecimal value(String option, String id, String text) {
-        String what = option + " of node \"" + Wording.plain(id) + "\" must be a number above 0";
+        String what = option + " of node \"" + id + "\" must be a number above 0";
         BigDecimal value;
         try {
             value = new BigDecimal(text);
         } catch (NumberFormatException e) {
-            throw new Fault(what + " (was \"" + Wording.plain(text) + "\")", e);
+            throw new Fault(what + " (was \"" + text + "\")", e);
         }
         boolean sane = Math.abs((long) value.precision() - value.scale()) <= MOST_DIGITS
                 && Math.abs((long) value.scale()) <= MOST_DIGITS;
         if (value.signum() <= 0 || !sane) {
-            throw new Fault(what + ", of at most " + MOST_DIGITS + " digits (was " + Wording.plain(text) + ")");
+            throw new Fault(what + ", of at most " + MOST_DIGITS + " digits (was " + text + ")");
         }
         return value;
     }
@@ -72,9 +72,7 @@ final class NodeValues {
                 .map(Node::quotedId)
                 .toList();
         if (!missing.isEmpty()) {
-            String named = String.join(", ", missing.subList(0, Math.min(3, missing.size())));
-            throw new Fault(option + " must name every active node (was without " + named
-                    + (missing.size() > 3 ? " and " + Wording.count(missing.size() - 3L) + " more" : "")
+            throw new Fault(option + " must name every active node (was without " + Wording.list(missing, 3)
                     + "): a load says nothing without the others");
         }
     }

@@ -9,7 +9,6 @@ import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -97,10 +96,6 @@ record Advice(Row choice, String reason, @Nullable Share price) {
         return row.type().equals(type);
     }
 
-    private static String percent(double part) {
-        return String.format(Locale.ROOT, "%.1f %%", 100 * part);
-    }
-
     private static String shown(Row row) {
         String expected = row.balance().method() == Method.EXPECTED ? " (expected)" : "";
         return "max/mean is " + Wording.ratio(row.maxOverMean()) + expected;
@@ -166,7 +161,7 @@ record Advice(Row choice, String reason, @Nullable Share price) {
         String whyKeep(Row row) {
             String needless = row.needless() == 0
                     ? "a change moves nothing needlessly"
-                    : "a change moves " + percent(row.needless()) + " of the ideal needlessly";
+                    : "a change moves " + Wording.percent(row.needless()) + " of the ideal needlessly";
             return shown(row) + ", within " + limits.within() + ", " + afterLoss(row) + needless;
         }
 
@@ -235,7 +230,7 @@ record Advice(Row choice, String reason, @Nullable Share price) {
                 return "is not known to move nothing needlessly";
             }
             return isQuick(own)
-                    ? "moves " + percent(own.needless()) + " of the ideal needlessly"
+                    ? "moves " + Wording.percent(own.needless()) + " of the ideal needlessly"
                     : "draws for each of " + nodes() + " nodes at every lookup";
         }
 
@@ -245,7 +240,7 @@ record Advice(Row choice, String reason, @Nullable Share price) {
         }
 
         String whyGood(Row row) {
-            return shown(row) + ", and " + noneIdeal() + "; this one needs none, and moves " + percent(row.needless())
+            return shown(row) + ", and " + noneIdeal() + "; this one needs none, and moves " + Wording.percent(row.needless())
                     + " of the ideal needlessly";
         }
 

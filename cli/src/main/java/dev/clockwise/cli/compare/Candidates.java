@@ -12,10 +12,10 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.placement.Tie;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** The placements that are compared. If several are good enough, the advice takes the first. */
 final class Candidates {
@@ -111,10 +111,10 @@ final class Candidates {
                     + slots.capacity().map(c -> " to " + c.toPlainString()).orElse("");
         }
         if (rule instanceof SlotTableRule table) {
-            return String.format(Locale.ROOT, "slot-table %,d", table.slots());
+            return "slot-table " + Wording.count(table.slots());
         }
         if (rule instanceof MaglevRule maglev) {
-            return String.format(Locale.ROOT, "maglev %,d", maglev.table());
+            return "maglev " + Wording.count(maglev.table());
         }
         return rule.type();
     }

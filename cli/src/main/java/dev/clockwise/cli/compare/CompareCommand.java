@@ -12,7 +12,6 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -103,7 +102,7 @@ public final class CompareCommand implements Callable<Integer> {
         }
         Node joiner = TopologyOptions.parseNode("--add", added);
         if (before.node(joiner.id()).isPresent()) {
-            throw new Fault("--add names node \"" + Wording.plain(joiner.id())
+            throw new Fault("--add names node \"" + joiner.id()
                     + "\", which is in the topology already: name a new one");
         }
         return Scenario.of(before, joiner, leaver);
@@ -112,14 +111,14 @@ public final class CompareCommand implements Callable<Integer> {
     private static String leaver(Topology before, String id) {
         Arguments.text("--remove", id);
         Node node = before.node(id)
-                .orElseThrow(() -> new Fault("--remove names node \"" + Wording.plain(id)
+                .orElseThrow(() -> new Fault("--remove names node \"" + id
                         + "\", which is not in the topology: name one that is"));
         if (!node.isActive()) {
-            throw new Fault("--remove names node \"" + Wording.plain(id)
+            throw new Fault("--remove names node \"" + id
                     + "\", which is drained and owns nothing: name one of positive weight");
         }
         if (before.nodes().stream().filter(Node::isActive).count() == 1) {
-            throw new Fault("--remove names node \"" + Wording.plain(id)
+            throw new Fault("--remove names node \"" + id
                     + "\", the only one of positive weight, without which no placement owns a key: add another first");
         }
         return id;

@@ -6,9 +6,8 @@ import dev.clockwise.Share;
 import dev.clockwise.cli.compare.CompareReport.Unserved;
 import dev.clockwise.cli.compare.Row.Counted;
 import dev.clockwise.cli.terminal.Panels;
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
-import dev.clockwise.cli.terminal.Units;
 import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Locale;
@@ -32,32 +31,28 @@ final class CompareText {
 
     void print() {
         heading();
-        line("");
+        terminal.line();
         panels().print(report.rows(), terminal);
-        line("");
+        terminal.line();
         legend();
         limits();
-        line("");
-        line(terminal.bold("Advice") + ": " + Wording.plain(report.advice().sentence()) + ".");
-    }
-
-    private void line(String text) {
-        terminal.out().line(text);
+        terminal.line();
+        terminal.line(Styled.bold("Advice"), ": " + report.advice().sentence() + ".");
     }
 
     private void heading() {
         Scenario scenario = report.scenario();
         int nodes = scenario.topology().nodes().size();
-        line(terminal.bold(Wording.plain(report.name())) + " (epoch " + report.epoch() + ", "
+        terminal.line(Styled.bold(report.name()), " (epoch " + report.epoch() + ", "
                 + Wording.plural(nodes, "node") + "): "
                 + Wording.plural(report.rows().size(), "placement") + " side by side");
         Node joiner = scenario.joiner();
         String zone = joiner.zone();
-        line("join   of " + Wording.id(joiner) + ", weight "
+        terminal.line("join   of " + Wording.id(joiner) + ", weight "
                 + joiner.weight().toPlainString()
-                + (zone == null ? "" : ", zone " + Wording.plain(zone)));
+                + (zone == null ? "" : ", zone " + zone));
         if (hasLeaves()) {
-            line("leave  of " + scenario.leaver().map(Text::plain).orElse(eachNode()));
+            terminal.line("leave  of " + scenario.leaver().orElse(eachNode()));
         }
     }
 
@@ -135,7 +130,7 @@ final class CompareText {
         panels.panel()
                 .column(
                         ">MEMORY",
-                        row -> Units.bytes(row.bytes()));
+                        row -> Wording.bytes(row.bytes()));
     }
 
     private void join(Panels<Row> panels) {
@@ -198,13 +193,13 @@ final class CompareText {
 
     private void mark(String mark, String meaning, Predicate<Row> has) {
         if (report.rows().stream().anyMatch(has)) {
-            line(mark + " " + meaning);
+            terminal.line(mark + " " + meaning);
         }
     }
 
     private void limits() {
-        line("");
-        line(terminal.dim("LIMITS"));
+        terminal.line();
+        terminal.line(Styled.dim("LIMITS"));
         int width = widest();
         for (Row row : report.rows()) {
             limit(width, row.candidate().name(), row.candidate().limit());
@@ -212,8 +207,8 @@ final class CompareText {
         }
         List<Unserved> unserved = report.unserved();
         if (!unserved.isEmpty()) {
-            line("");
-            line(terminal.dim("CANNOT SERVE THIS TOPOLOGY"));
+            terminal.line();
+            terminal.line(Styled.dim("CANNOT SERVE THIS TOPOLOGY"));
             unserved.forEach(each -> limit(width, each.candidate().name(), each.reason()));
         }
     }
@@ -228,6 +223,6 @@ final class CompareText {
     }
 
     private void limit(int width, String name, String text) {
-        line("  " + name + " ".repeat(width - name.length()) + "  " + Wording.plain(text));
+        terminal.line("  " + name + " ".repeat(width - name.length()) + "  " + text);
     }
 }

@@ -5,7 +5,6 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialects;
-import dev.clockwise.topology.text.Wording;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +52,7 @@ public final class DialectsCommand implements Runnable {
 
     private static Dialect named(String name) {
         return Dialects.named(name)
-                .orElseThrow(() -> new Fault("there is no dialect \"" + Wording.plain(name)
+                .orElseThrow(() -> new Fault("there is no dialect \"" + name
                         + "\": "
                         + NearNames.remedy(
                                 name,

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.dialects;
 
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialect.Attribute;
@@ -17,44 +18,43 @@ final class DialectsText {
     static void list(Terminal terminal) {
         for (Dialect dialect : Dialects.all()) {
             head(dialect, terminal);
-            terminal.out().line("");
+            terminal.line();
         }
-        terminal.out().line(terminal.bold("Not offered"));
+        terminal.line(Styled.bold("Not offered"));
         for (Dialects.Refused refused : Dialects.refused()) {
-            terminal.out().line("  " + refused.system());
-            terminal.out().line("    " + refused.reason());
+            terminal.line("  " + refused.system());
+            terminal.line("    " + refused.reason());
         }
     }
 
     /** One of them, with all that it must be told. */
     static void show(Dialect dialect, Terminal terminal) {
         head(dialect, terminal);
-        terminal.out().line("");
-        terminal.out().line(terminal.bold(dialect.parameters().isEmpty() ? "No parameters" : "Parameters"));
+        terminal.line();
+        terminal.line(Styled.bold(dialect.parameters().isEmpty() ? "No parameters" : "Parameters"));
         for (Parameter parameter : dialect.parameters()) {
-            terminal.out().line("  " + parameter.name() + ": " + parameter.words());
-            terminal.out().line("    " + values(parameter));
+            terminal.line("  " + parameter.name() + ": " + parameter.words());
+            terminal.line("    " + values(parameter));
         }
         Optional<String> points = TopologyDocument.pointField(dialect.rule());
         boolean none = dialect.attributes().isEmpty() && points.isEmpty();
-        terminal.out().line("");
-        terminal.out().line(terminal.bold(none ? "Nothing is asked of nodes but id and weight" : "What nodes tell"));
+        terminal.line();
+        terminal.line(Styled.bold(none ? "Nothing is asked of nodes but id and weight" : "What nodes tell"));
         points.ifPresent(field ->
-                terminal.out().line("  " + field + (isRequired(field) ? " (required): " : ": ") + points(field)));
+                terminal.line("  " + field + (isRequired(field) ? " (required): " : ": ") + points(field)));
         for (Attribute attribute : dialect.attributes()) {
-            terminal.out()
-                    .line("  " + attribute.name() + (attribute.required() ? " (required): " : ": ")
+            terminal.line("  " + attribute.name() + (attribute.required() ? " (required): " : ": ")
                             + attribute.words());
         }
-        terminal.out().line("");
-        terminal.out().line("In a document: placement: { dialect: " + dialect.name() + " }");
+        terminal.line();
+        terminal.line("In a document: placement: { dialect: " + dialect.name() + " }");
     }
 
     private static void head(Dialect dialect, Terminal terminal) {
-        terminal.out().line(terminal.bold(dialect.name()));
-        terminal.out().line("  system  " + dialect.system());
-        terminal.out().line("  places  " + dialect.words());
-        terminal.out().line("  proof   " + dialect.proof());
+        terminal.line(Styled.bold(dialect.name()));
+        terminal.line("  system  " + dialect.system());
+        terminal.line("  places  " + dialect.words());
+        terminal.line("  proof   " + dialect.proof());
     }
 
     /** The values of a parameter, and the one that it has where it is left out. */

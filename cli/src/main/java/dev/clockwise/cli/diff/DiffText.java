@@ -3,6 +3,7 @@ package dev.clockwise.cli.diff;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.Cause;
 import dev.clockwise.difference.Change;
@@ -32,20 +33,20 @@ final class DiffText {
     }
 
     void print() {
-        line("left   " + side(diff.left()));
-        line("right  " + side(diff.right()));
+        terminal.line("left   " + side(diff.left()));
+        terminal.line("right  " + side(diff.right()));
         nodes();
-        line("");
-        line(terminal.bold(verdict()));
+        terminal.line();
+        terminal.line(Styled.bold(verdict()));
         Difference exact = diff.exact();
         if (exact != null) {
             Space space = diff.space();
             exact.first()
-                    .ifPresent(first -> line("first position  " + space.format(first.position()) + ": "
+                    .ifPresent(first -> terminal.line("first position  " + space.format(first.position()) + ": "
                             + Wording.id(first.left()) + " on the left, " + Wording.id(first.right()) + " on the right"));
         }
         diff.firstKey()
-                .ifPresent(first -> line("first key       " + Wording.key(first.key(), 0, first.key().length) + ": "
+                .ifPresent(first -> terminal.line("first key       " + Wording.key(first.key(), 0, first.key().length) + ": "
                         + Wording.id(first.left()) + " on the left, " + Wording.id(first.right()) + " on the right"));
         Diagnosis diagnosis = diff.diagnosis();
         if (diagnosis != null) {
@@ -55,7 +56,7 @@ final class DiffText {
 
     private static String side(DiffReport.Side side) {
         String rule = side.rule();
-        return Wording.plain(side.name()) + ": " + (rule == null ? "recorded owners, " : rule + " over ")
+        return side.name() + ": " + (rule == null ? "recorded owners, " : rule + " over ")
                 + Wording.plural(side.nodes(), "node");
     }
 
@@ -67,7 +68,7 @@ final class DiffText {
             List<String> named = pairs.stream()
                     .map(pair -> Wording.id(pair.matched()) + " is " + Wording.id(pair.other()))
                     .toList();
-            line("matched by address: " + Wording.list(named, NAMED));
+            terminal.line("matched by address: " + Wording.list(named, NAMED));
         }
         hashedById("left", diff.left());
         hashedById("right", diff.right());
@@ -75,7 +76,7 @@ final class DiffText {
 
     private void only(String side, List<Node> nodes) {
         if (!nodes.isEmpty()) {
-            line("only on the " + side + ": " + Wording.list(nodes.stream().map(Wording::id).toList(), NAMED));
+            terminal.line("only on the " + side + ": " + Wording.list(nodes.stream().map(Wording::id).toList(), NAMED));
         }
     }
 
@@ -83,9 +84,9 @@ final class DiffText {
         if (!of.hashedById().isEmpty()) {
             Node node = of.hashedById().get(0);
             int others = of.hashedById().size() - 1;
-            line("note: " + Wording.id(node) + (others == 0 ? "" : " and " + Wording.plural(others, "other node"))
+            terminal.line("note: " + Wording.id(node) + (others == 0 ? "" : " and " + Wording.plural(others, "other node"))
                     + " on the " + side + " have no server, so " + of.rule() + " hashes the id " + Wording.id(node)
-                    + ", not the address " + Wording.plain(String.valueOf(PublicAddress.of(node))));
+                    + ", not the address " + String.valueOf(PublicAddress.of(node)));
         }
     }
 
@@ -112,7 +113,7 @@ final class DiffText {
                         || counted.different() > 0)
                 .map(counted -> (alike ? "" : Wording.count(counted.different()) + " of ")
                         + Wording.plural(counted.keys(), "key")
-                        + (counted.words().isEmpty() ? "" : ", " + Wording.plain(counted.words())))
+                        + (counted.words().isEmpty() ? "" : ", " + counted.words()))
                 .collect(Collectors.joining("; "));
     }
 
@@ -128,28 +129,28 @@ final class DiffText {
         List<Cause> causes = diagnosis.causes();
         for (int i = 0; i < causes.size(); i++) {
             Cause cause = causes.get(i);
-            line((i == 0 ? "cause           " : "and             ") + sides(cause.change()));
-            line(INDENT + outcome(cause, i == 0 ? "that" : "these"));
+            terminal.line((i == 0 ? "cause           " : "and             ") + sides(cause.change()));
+            terminal.line(INDENT + outcome(cause, i == 0 ? "that" : "these"));
         }
         diagnosis
                 .setting()
-                .ifPresent(setting -> line(INDENT + "on the " + setting.side() + " set " + setting.name() + ": "
-                        + Wording.plain(setting.wanted())));
+                .ifPresent(setting -> terminal.line(INDENT + "on the " + setting.side() + " set " + setting.name() + ": "
+                        + setting.wanted()));
         if (diagnosis.isWhole()) {
             return;
         }
         String start = causes.isEmpty() ? "cause           " : INDENT;
         if (diagnosis.isOfDifferentKinds()) {
-            line(start + "rules of different kinds: on the left " + diff.left().rule() + " places by "
+            terminal.line(start + "rules of different kinds: on the left " + diff.left().rule() + " places by "
                     + diagnosis.leftKind() + ", on the right " + diff.right().rule() + " by " + diagnosis.rightKind());
         } else if (causes.isEmpty()) {
-            line(start + nothing());
+            terminal.line(start + nothing());
         }
         if (!diagnosis.parts().isEmpty()) {
-            line(INDENT + "what " + (causes.isEmpty() ? "" : "else ") + "differs, and how much by itself:");
+            terminal.line(INDENT + "what " + (causes.isEmpty() ? "" : "else ") + "differs, and how much by itself:");
         }
         for (Cause part : diagnosis.parts()) {
-            line(INDENT + sides(part.change()) + ": " + part(part.rest(), part.exact()));
+            terminal.line(INDENT + sides(part.change()) + ": " + part(part.rest(), part.exact()));
         }
     }
 
@@ -163,7 +164,7 @@ final class DiffText {
     }
 
     private static String sides(Change change) {
-        return change.name() + ": " + Wording.plain(change.left()) + " on the left, " + Wording.plain(change.right())
+        return change.name() + ": " + change.left() + " on the left, " + change.right()
                 + " on the right";
     }
 
@@ -177,9 +178,5 @@ final class DiffText {
                         ? "the two are alike (exact)"
                         : "all " + Wording.count(cause.rest().denominator().longValueExact())
                                 + " keys tried have the same node");
-    }
-
-    private void line(String text) {
-        terminal.out().line(text);
     }
 }

@@ -7,7 +7,6 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.imports.Configuration;
 import dev.clockwise.imports.Format;
 import dev.clockwise.imports.Pool;
@@ -15,7 +14,6 @@ import dev.clockwise.imports.Remark;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.DocumentFormat;
-import dev.clockwise.topology.document.Shown;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
@@ -128,7 +126,7 @@ public final class ImportCommand implements Callable<Integer> {
                 ? Format.guess(content, name).orElseThrow(() -> new DocumentException(
                         name, "looks like no configuration that is known: name its form with --format, one of " + Format.names()))
                 : Format.named(given).orElseThrow(() -> new Fault(
-                        "--format must be one of " + Format.names() + " (was " + Shown.quoted(given) + ")"));
+                        "--format must be one of " + Format.names() + " (was " + Wording.quoted(given) + ")"));
         return Configuration.parse(content, name, found);
     }
 
@@ -142,7 +140,7 @@ public final class ImportCommand implements Callable<Integer> {
             return List.of(pools.get(0)); // to tell why it has no topology
         }
         if (placing.size() > 1 && !all) {
-            throw new Fault(configuration.name() + " has " + placing.size() + " pools, " + Wording.list(placing.stream().map(Pool::name).map(Shown::cut).toList(), 20)
+            throw new Fault(configuration.name() + " has " + placing.size() + " pools, " + Wording.list(placing.stream().map(Pool::name).map(Wording::brief).toList(), 20)
                     + ": choose one with --pool NAME, or write each with --all --out DIR");
         }
         return placing;
@@ -222,15 +220,18 @@ public final class ImportCommand implements Callable<Integer> {
                 tell(
                         configuration,
                         new Remark(
-                                each.line(), false, "pool " + Text.plain(each.name()) + " was left out: " + refusal));
+                                each.line(), false, "pool " + each.name() + " was left out: " + refusal));
             }
         }
     }
 
     private void tell(Configuration configuration, Remark remark) {
         warned |= remark.isWarning();
-        String line = Text.plain(configuration.name()) + ":" + remark.line() + ": " + remark;
-        boolean coloured = remark.isWarning() && terminal.errorScreen();
-        terminal.error().println(coloured ? terminal.warning(line) : line);
+        String line = configuration.name() + ":" + remark.line() + ": " + remark;
+        if (remark.isWarning()) {
+            terminal.warn(line);
+        } else {
+            terminal.tell(line);
+        }
     }
 }

@@ -4,7 +4,6 @@ import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Text;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -55,7 +54,7 @@ public final class Arguments {
         boolean decoded =
                 Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8")).equals(StandardCharsets.UTF_8);
         if (!ascii && (!decoded || argument.indexOf('\ufffd') >= 0)) {
-            throw new Fault(what + " \"" + Text.plain(argument)
+            throw new Fault(what + " \"" + argument
                     + "\" did not arrive as UTF-8, so its bytes are not known: give it in a"
                     + " file or on standard input, or set LC_ALL=C.UTF-8");
         }

@@ -1,4 +1,7 @@
-/** What a verb that runs on tells of itself on standard error, an event a line; other verbs log nothing. */
+/**
+ * The log of {@code up}: one line for each event, on standard error. {@code Logs} starts it. {@code LineAppender} writes
+ * each event in a {@code LogFormat}, and {@code RateLimit} holds back repeats. {@code QuietLogback} keeps the other verbs silent.
+ */
 @NullMarked
 package dev.clockwise.cli.log;
 

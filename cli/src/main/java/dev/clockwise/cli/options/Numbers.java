@@ -1,7 +1,6 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Text;
 import java.math.BigDecimal;
 
 /**
@@ -45,6 +44,6 @@ public final class Numbers {
 
     private static Fault refused(String option, String limits, String text, String example) {
         return new Fault(
-                option + " must be " + limits + " (was \"" + Text.plain(text) + "\"): give one such as " + example);
+                option + " must be " + limits + " (was \"" + text + "\"): give one such as " + example);
     }
 }

@@ -8,17 +8,18 @@ import dev.clockwise.cli.keys.Arguments;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.imports.Format;
+import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.server.page.Lesson;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,11 +76,6 @@ public final class TopologyOptions {
         return file != null || nodes != null;
     }
 
-    /** Whether it is said how nodes are placed that no file has. */
-    boolean namesPlacement() {
-        return points != null || placement != null;
-    }
-
     /** The rule that {@link #PLACEMENT} names for the nodes of a file afterwards; null where it names none. */
     public @Nullable PlacementRule placementAfter() {
         if (file == null || placement == null) {
@@ -98,12 +94,12 @@ public final class TopologyOptions {
     /** The options as they would be written on a command line. */
     public String words() {
         if (file != null) {
-            return "-t " + Text.shell(file.toString());
+            return "-t " + Wording.shell(file.toString());
         }
-        String list = nodes == null ? "" : "--nodes " + Text.shell(nodes);
+        String list = nodes == null ? "" : "--nodes " + Wording.shell(nodes);
         return list
                 + (points == null ? "" : " --points " + points)
-                + (placement == null ? "" : " --placement " + Text.shell(placement));
+                + (placement == null ? "" : " --placement " + Wording.shell(placement));
     }
 
     /** The placement of the topology named. */
@@ -111,7 +107,7 @@ public final class TopologyOptions {
         return place(terminal, read(terminal).topology());
     }
 
-    /** The topology named, with word of it where it takes a while. */
+    /** The topology named. A terminal shows progress if this is slow. */
     public NamedTopology read(Terminal terminal) {
         return Phase.of(terminal, "reading the topology", () -> read(false));
     }
@@ -154,7 +150,7 @@ public final class TopologyOptions {
     }
 
     /** These nodes, placed as {@link #PLACEMENT} or {@code --points} says. */
-    Topology inline(List<Node> given) {
+    private Topology inline(List<Node> given) {
         if (placement == null) {
             return Topology.of(points == null ? RingRule.NATIVE : RingRule.ofPoints(points(points)), given);
         }
@@ -163,7 +159,7 @@ public final class TopologyOptions {
                     + " ring, points: " + points + " }\"");
         }
         PlacementRule rule = rule(placement);
-        Topology topology = Topology.of(rule, ListOrder.numbered(given, rule));
+        Topology topology = Topology.of(rule, numbered(given, rule));
         requireMap(rule, "--nodes names none");
         Optional<Planner> planner = Planner.of(rule);
         return planner.map(each -> each.plan(Topology.of(rule, List.of()), topology))
@@ -181,6 +177,18 @@ public final class TopologyOptions {
         }
     }
 
+    /** The nodes with their places in the list, if the rule asks for them. */
+    private static List<Node> numbered(List<Node> nodes, PlacementRule rule) {
+        if (!rule.attributes().contains(Listing.ORDER)) {
+            return nodes;
+        }
+        List<Node> numbered = new ArrayList<>();
+        for (Node node : nodes) {
+            numbered.add(node.withAttribute(Listing.ORDER, Integer.toString(numbered.size())));
+        }
+        return numbered;
+    }
+
     private static int points(String points) {
         return Numbers.whole("--points", points, 1, RingRule.LARGEST_MAX_POINTS, "160");
     }
@@ -191,7 +199,7 @@ public final class TopologyOptions {
         }
         boolean word = placement.matches("[A-Za-z0-9_-]+");
         if (!word && !isOneMapping(placement)) {
-            throw new Fault(PLACEMENT + " must be a type, or one mapping in braces (was \"" + Text.plain(placement)
+            throw new Fault(PLACEMENT + " must be a type, or one mapping in braces (was \"" + placement
                     + "\"): write it as in slots or \"{ type: slots, bits: 18 }\"");
         }
         if (word && !TopologyDocument.placements().contains(placement)) {
@@ -236,7 +244,7 @@ public final class TopologyOptions {
         return false;
     }
 
-    /** The placement of a topology, with word of it where it takes a while. */
+    /** The placement of a topology. A terminal shows progress if this is slow. */
     public static Placement place(Terminal terminal, Topology topology) {
         return Phase.of(terminal, "building the placement", () -> Placement.of(topology));
     }
@@ -268,8 +276,8 @@ public final class TopologyOptions {
         return format == null
                 ? error
                 : new Fault(
-                        Text.plain(name) + " is no topology document but looks like " + format.description()
-                                + ": write its document with clockwise import " + Text.shell(name) + " --out FILE first",
+                        name + " is no topology document but looks like " + format.description()
+                                + ": write its document with clockwise import " + Wording.shell(name) + " --out FILE first",
                         error);
     }
 
@@ -297,7 +305,7 @@ public final class TopologyOptions {
         String id = equals < 0 ? text : text.substring(0, equals);
         if (id.isEmpty()) {
             throw new Fault(
-                    option + " has a node without an id (was \"" + Text.plain(text) + "\"): write ID or ID=WEIGHT");
+                    option + " has a node without an id (was \"" + text + "\"): write ID or ID=WEIGHT");
         }
         Node node;
         try {
@@ -306,6 +314,22 @@ public final class TopologyOptions {
             throw new Fault(e.getMessage() + ": name it otherwise", e);
         }
         return equals < 0 ? node : weighing(node, text.substring(equals + 1));
+    }
+
+    /** The node with this id, or else the only node with this address. The scheme may be left out. */
+    public static Optional<Node> findNode(Topology topology, String name) {
+        Optional<Node> node = topology.node(name);
+        if (node.isPresent()) {
+            return node;
+        }
+        List<Node> addressed = topology.nodes().stream()
+                .filter(each -> each.address() != null && isAddress(each.address(), name))
+                .toList();
+        return addressed.size() == 1 ? Optional.of(addressed.get(0)) : Optional.empty();
+    }
+
+    private static boolean isAddress(String address, String name) {
+        return address.equals(name) || address.endsWith("://" + name);
     }
 
     /** A node with the weight that an option gives it. */

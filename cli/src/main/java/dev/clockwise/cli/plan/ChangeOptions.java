@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.Arguments;
-import dev.clockwise.cli.options.NamedNode;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Fault;
@@ -174,7 +173,7 @@ final class ChangeOptions {
 
     private static Node known(Topology topology, String option, String id) {
         Arguments.text(option, id);
-        return NamedNode.of(topology, id)
+        return TopologyOptions.findNode(topology, id)
                 .orElseThrow(() -> new Fault(option + " names node \"" + id
                         + "\", which is not in the topology: name one that is"));
     }

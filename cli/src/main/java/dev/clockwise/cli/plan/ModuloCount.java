@@ -3,7 +3,6 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;
@@ -12,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the keys that modulo over the same nodes would move. Not safe for several threads. */
-public final class ModuloCount {
+final class ModuloCount {
 
     /** Modulo over the nodes of a topology. */
     private static final class Side {
@@ -44,14 +43,14 @@ public final class ModuloCount {
     }
 
     /** A counter at zero; null where the weights are too odd for modulo. */
-    public static @Nullable ModuloCount of(Placement before, Placement after) {
+    static @Nullable ModuloCount of(Placement before, Placement after) {
         ModuloRule rule = new ModuloRule(after.keyHash());
         boolean fits = rule.canPlace(before.topology()) && rule.canPlace(after.topology());
         return fits ? new ModuloCount(rule, before.topology(), after.topology()) : null;
     }
 
     /** Counts the key that is a range of bytes. */
-    public void add(byte[] bytes, int offset, int length) {
+    void add(byte[] bytes, int offset, int length) {
         if (narrow) {
             long position = keyHash.positionAsLong(bytes, offset, length);
             add(before.cells.cellAt(position), after.cells.cellAt(position));
@@ -66,11 +65,11 @@ public final class ModuloCount {
     }
 
     /** Counts what another has counted too. */
-    public void add(ModuloCount other) {
+    void add(ModuloCount other) {
         moved += other.moved;
     }
 
-    public long moved() {
+    long moved() {
         return moved;
     }
 }

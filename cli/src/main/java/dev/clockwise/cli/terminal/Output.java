@@ -67,16 +67,10 @@ public final class Output extends OutputStream {
         filled += length + tail.length;
     }
 
-    /** Writes text as UTF-8. */
+    /** Writes text as UTF-8, without escaping. Lines for people go through {@link Terminal#line}. */
     public void print(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         write(bytes, 0, bytes.length);
-    }
-
-    /** Writes a line of text as UTF-8. */
-    public void line(String text) {
-        print(text);
-        write('\n');
     }
 
     @Override

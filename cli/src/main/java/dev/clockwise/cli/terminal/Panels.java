@@ -49,7 +49,7 @@ public final class Panels<R> {
             wider.add(panel);
             if (!beside.isEmpty() && table(wider, rows).width() > terminal.columns()) {
                 table(beside, rows).print(terminal);
-                terminal.out().line("");
+                terminal.line();
                 beside.clear();
             }
             beside.add(panel);

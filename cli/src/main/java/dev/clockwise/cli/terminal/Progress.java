@@ -1,5 +1,7 @@
 package dev.clockwise.cli.terminal;
 
+import dev.clockwise.topology.text.Wording;
+
 /** Progress at a terminal for what takes over a second, in a line that is rewritten. Not safe for several threads. */
 public final class Progress implements AutoCloseable {
 
@@ -41,7 +43,7 @@ public final class Progress implements AutoCloseable {
     }
 
     private static String megabytes(long bytes) {
-        return Text.count((bytes + 500_000) / 1_000_000) + " MB";
+        return Wording.count((bytes + 500_000) / 1_000_000) + " MB";
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class Table {
         StringBuilder line = new StringBuilder();
         for (int c = 0; c < cells.size(); c++) {
             boolean last = c == cells.size() - 1;
-            String cell = last ? cells.get(c) : Text.cut(cells.get(c), Math.max(widths[c], 1));
+            String cell = last ? cells.get(c) : Wording.cut(cells.get(c), Math.max(widths[c], 1));
             String pad = " ".repeat(Math.max(0, widths[c] - width(cell)));
             line.append(isRight(c) ? pad + cell : last ? cell : cell + pad);
             line.append(last ? "" : " ".repeat(GAP));

@@ -103,34 +103,6 @@ public record Terminal(
     private static String shown(Object part, boolean onScreen) {
         String text = Wording.plain(part.toString());
         boolean coloured = onScreen && !text.isEmpty() && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
-        return coloured && part instanceof Styled styled ? "\u001b[" + styled.code() + "m" + text + "\u001b[0m" : text;
-    }
-
-    private boolean coloured() {
-        return screen && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
-    }
-
-    /** The text in bold where a person reads it. */
-    public String bold(String text) {
-        return paint("1", text);
-    }
-
-    /** The text dimmed where a person reads it. */
-    public String dim(String text) {
-        return paint("2", text);
-    }
-
-    /** The text as a warning where a person reads it. */
-    public String warning(String text) {
-        return paint("33", text);
-    }
-
-    /** The text as the drawn part of a bar where a person reads it. */
-    public String bar(String text) {
-        return paint("36", text);
-    }
-
-    private String paint(String code, String text) {
-        return coloured() && !text.isEmpty() ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+        return coloured && part instanceof Styled styled ? styled.code() + text + "\u001b[0m" : text;
     }
 }

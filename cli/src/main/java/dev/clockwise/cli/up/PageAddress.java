@@ -1,7 +1,7 @@
 package dev.clockwise.cli.up;
 
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.server.admin.Admin;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -16,7 +16,7 @@ final class PageAddress {
     /** Prints the address, if an admin serves the page. */
     static void tell(Terminal terminal, @Nullable Admin admin, boolean open) {
         if (admin != null) {
-            terminal.out().line("see why keys barely move: " + terminal.bold(admin.pageUrl()));
+            terminal.line("see why keys barely move: ", Styled.bold(admin.pageUrl()));
             terminal.out().flush();
             if (open) {
                 open(terminal, admin.pageUrl());
@@ -27,8 +27,7 @@ final class PageAddress {
     /** Does not wait: some browsers end only when their window closes. */
     private static void open(Terminal terminal, String url) {
         List<String> command = command(url);
-        Runnable warn = () -> terminal.error()
-                .println("warning: " + Text.plain(command.get(0)) + " could not open the page: open " + url
+        Runnable warn = () -> terminal.warn("warning: " + command.get(0) + " could not open the page: open " + url
                         + " yourself, or set BROWSER; the router keeps running");
         try {
             Process browser = new ProcessBuilder(command)

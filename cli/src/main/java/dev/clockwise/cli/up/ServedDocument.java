@@ -6,7 +6,6 @@ import dev.clockwise.cli.log.Logs;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.server.Server;
 import dev.clockwise.server.admin.Admin;
@@ -14,6 +13,7 @@ import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
 import dev.clockwise.server.document.Cluster;
 import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +80,7 @@ final class ServedDocument {
                         : cluster.users().isEmpty()
                                 ? "whoever reaches it may do all, and others can read it (no users, no tls)"
                                 : "others can read it, passwords too (no tls)";
-                terminal.error()
-                        .println("warning: cluster " + cluster.name() + " is insecure, as its document says: " + lacks);
+                terminal.warn("warning: cluster " + cluster.name() + " is insecure, as its document says: " + lacks);
             }
         }
     }
@@ -90,18 +89,17 @@ final class ServedDocument {
         if (admin != null) {
             boolean several = server.clusters().size() > 1;
             String first = server.clusters().get(0).cluster().name();
-            terminal.out().print(UpCommand.adminLine(admin, several ? "&cluster=" + first : ""));
+            terminal.line(UpCommand.adminLine(admin, several ? "&cluster=" + first : ""));
         }
     }
 
     private void tell(Server.Served served) {
         String host = served.listener().address().getAddress().getHostAddress();
         Topology now = served.source().current();
-        terminal.out()
-                .print("serving cluster " + served.cluster().name() + " on "
+        terminal.line("serving cluster " + served.cluster().name() + " on "
                         + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
                         + served.listener().address().getPort() + ": "
-                        + Text.plural(now.nodes().size(), "node") + ", "
-                        + now.rule().type() + ", epoch " + now.epoch() + "\n");
+                        + Wording.plural(now.nodes().size(), "node") + ", "
+                        + now.rule().type() + ", epoch " + now.epoch());
     }
 }

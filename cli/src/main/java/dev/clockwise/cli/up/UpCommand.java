@@ -8,9 +8,7 @@ import dev.clockwise.cli.options.Numbers;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.cli.terminal.Text;
 import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
@@ -23,6 +21,7 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.file.FileTopologySource;
 import dev.clockwise.topology.json.PublicAddress;
+import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -128,7 +127,7 @@ public final class UpCommand implements Callable<Integer> {
     private int serve() throws IOException, InterruptedException {
         LogFormat format = LogFormat.named(log);
         if (format == null) {
-            throw new Fault("--log must be text or json (was \"" + Text.plain(log) + "\"): give one of them");
+            throw new Fault("--log must be text or json (was \"" + log + "\"): give one of them");
         }
         if (config != null) {
             if (embedded != null || port != null || threads != null || adminPort != null || topology.isGiven()) {
@@ -205,22 +204,23 @@ public final class UpCommand implements Callable<Integer> {
 
     private void tell(RedisListener listener, @Nullable Admin admin, Topology now, @Nullable EmbeddedNodes inside) {
         int at = listener.address().getPort();
-        Output out = terminal.out();
-        out.print("serving Redis clients on 127.0.0.1:" + at + ": "
-                + Text.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", epoch " + now.epoch() + "\n");
+        terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
+                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", epoch " + now.epoch());
         for (Node node : now.nodes()) {
-            out.print("  " + Text.id(node) + " at " + shownAddress(node)
-                    + (inside != null && inside.contains(node) ? ", within this process" : "") + "\n");
+            terminal.line("  " + Wording.id(node) + " at " + shownAddress(node)
+                    + (inside != null && inside.contains(node) ? ", within this process" : ""));
         }
         if (inside != null) {
-            out.print("topology in " + inside.file() + ": edit it, with a higher epoch, and it is adopted\n");
+            terminal.line("topology in " + inside.file() + ": edit it, with a higher epoch, and it is adopted");
         }
         if (admin != null) {
-            out.print(adminLine(admin, ""));
+            terminal.line(adminLine(admin, ""));
         }
-        out.print("try:\n  redis-cli -p " + at + " set user:42 hello\n  redis-cli -p " + at
-                + " mget user:42 user:43\n  redis-benchmark -p " + at + " -t set,get -P 16 -q\n");
-        out.flush();
+        terminal.line("try:");
+        terminal.line("  redis-cli -p " + at + " set user:42 hello");
+        terminal.line("  redis-cli -p " + at + " mget user:42 user:43");
+        terminal.line("  redis-benchmark -p " + at + " -t set,get -P 16 -q");
+        terminal.out().flush();
     }
 
     /**
@@ -230,12 +230,12 @@ public final class UpCommand implements Callable<Integer> {
      */
     static String adminLine(Admin admin, String cluster) {
         return "admin on " + admin.url() + ": /health /ready /metrics /explain?key=user:42" + cluster + " /topology"
-                + (cluster.isEmpty() ? "" : "?" + cluster.substring(1)) + "\n";
+                + (cluster.isEmpty() ? "" : "?" + cluster.substring(1));
     }
 
     /** Where a node is, without the password in its address. */
     private static String shownAddress(Node node) {
         String address = PublicAddress.of(node);
-        return Text.plain(address == null ? node.id() : address);
+        return (address == null ? node.id() : address);
     }
 }

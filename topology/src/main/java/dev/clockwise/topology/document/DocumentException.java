@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.topology.text.Wording;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +34,13 @@ public final class DocumentException extends IllegalArgumentException {
     /** A problem at a line and column, both from 1. */
     DocumentException(String document, int line, int column, String problem, @Nullable Throwable cause) {
         super(
-                Shown.line(document) + (line == 0 ? "" : ":" + line + ":" + column) + ": "
-                        + Shown.line(problem, LONGEST_PROBLEM),
+                Wording.plain(document) + (line == 0 ? "" : ":" + line + ":" + column) + ": "
+                        + Wording.message(problem, LONGEST_PROBLEM),
                 cause);
         this.document = document;
         this.line = line;
         this.column = column;
-        this.problem = Shown.line(problem, LONGEST_PROBLEM);
+        this.problem = Wording.message(problem, LONGEST_PROBLEM);
     }
 
     /** The name of the document, as it was given. */

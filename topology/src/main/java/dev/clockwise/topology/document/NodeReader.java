@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ final class NodeReader {
     private record Attribute(String name, Node node) {
         @Override
         public String toString() {
-            return name + " of node " + Shown.quoted(node.id());
+            return name + " of node " + Wording.quoted(node.id());
         }
     }
 
@@ -105,7 +106,7 @@ final class NodeReader {
             }
             if (found != null) {
                 throw fields.placeOf(field.name())
-                        .error("points of node " + Shown.quoted(node.id()) + " must be in one field (were in "
+                        .error("points of node " + Wording.quoted(node.id()) + " must be in one field (were in "
                                 + found.name() + " and " + field.name() + "): remove one");
             }
             found = asTaken(field, placement);

@@ -2,6 +2,7 @@ package dev.clockwise.topology.document;
 
 import dev.clockwise.Position;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,7 +46,7 @@ record NumberField(PositionHash hash, String placement) implements PointField {
             if (!NUMBER.matcher(token).matches()) {
                 throw new IllegalArgumentException(
                         what + " must be decimal numbers separated by commas, as in \"" + least() + ",0\" (was "
-                                + Shown.quoted(token) + "): write them as the other system prints them");
+                                + Wording.quoted(token) + "): write them as the other system prints them");
             }
             Position point = position(what, token);
             if (!seen.add(point)) {

@@ -6,6 +6,7 @@ import dev.clockwise.Position;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Space;
 import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ record PlacedNode(
                         .error(shown() + " must not have " + name + ", which this placement of " + placement.keyField()
                                 + " "
                                 + placement.type() + " does not ask for (has "
-                                + Shown.quoted(String.valueOf(node.attribute(name))) + "): remove it");
+                                + Wording.quoted(String.valueOf(node.attribute(name))) + "): remove it");
             }
         }
     }
@@ -78,6 +79,6 @@ record PlacedNode(
     }
 
     private String shown() {
-        return "node " + Shown.quoted(node.id());
+        return "node " + Wording.quoted(node.id());
     }
 }

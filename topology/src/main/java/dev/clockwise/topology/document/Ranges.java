@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -82,14 +83,14 @@ record Ranges(List<Range> ranges) {
         long number = digits.length() > DIGITS ? Long.MAX_VALUE : Long.parseLong(digits);
         if (number > GREATEST) {
             throw new IllegalArgumentException(
-                    what + " must be at most " + GREATEST + " (was " + Shown.cut(digits) + "): lower it");
+                    what + " must be at most " + GREATEST + " (was " + Wording.brief(digits) + "): lower it");
         }
         return number;
     }
 
     private static IllegalArgumentException misspelled(Object what, String text) {
         return new IllegalArgumentException(what + " must be integers and ranges as in 0-5460,7 (was "
-                + Shown.quoted(text) + "): separate them by commas, without blanks, signs or leading zeros");
+                + Wording.quoted(text) + "): separate them by commas, without blanks, signs or leading zeros");
     }
 
     private static void requireDistinct(Object what, List<Range> ascending) {

@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.topology.text.Wording;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,7 @@ public final class Spelling {
     static void requireKnown(Place place, String owner, String name, List<String> known) {
         if (!known.contains(name)) {
             String near = nearest(name, known);
-            throw place.error("unknown field " + Shown.quoted(name) + " in " + owner + ", whose fields are "
+            throw place.error("unknown field " + Wording.quoted(name) + " in " + owner + ", whose fields are "
                     + String.join(", ", known) + (near == null ? ": remove it" : ": write " + near));
         }
     }

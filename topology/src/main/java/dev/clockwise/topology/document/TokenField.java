@@ -1,6 +1,7 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.Position;
+import dev.clockwise.topology.text.Wording;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.Arrays;
@@ -48,7 +49,7 @@ record TokenField(String name, String placement) implements PointField {
         for (int i = 0; i < end; i++) {
             if (ALPHABET.indexOf(text.charAt(i)) < 0) {
                 String letter = Character.toString(text.codePointAt(i));
-                throw new IllegalArgumentException(what + " must be in base64 (was " + Shown.quoted(letter)
+                throw new IllegalArgumentException(what + " must be in base64 (was " + Wording.quoted(letter)
                         + " as character " + (i + 1) + "): use A to Z, a to z, 0 to 9, + and / alone");
             }
         }
@@ -83,8 +84,8 @@ record TokenField(String name, String placement) implements PointField {
         byte[] bytes = Base64.getDecoder().decode(text);
         if (!encode(bytes).equals(text)) {
             throw new IllegalArgumentException(what + " must end in a character whose unused bits are 0 (was "
-                    + Shown.quoted(text.substring(text.length() - 1)) + "): write "
-                    + Shown.quoted(encode(bytes).substring(text.length() - 1)) + ", or encode the positions again");
+                    + Wording.quoted(text.substring(text.length() - 1)) + "): write "
+                    + Wording.quoted(encode(bytes).substring(text.length() - 1)) + ", or encode the positions again");
         }
         return bytes;
     }

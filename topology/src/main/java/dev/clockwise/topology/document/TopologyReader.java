@@ -9,6 +9,7 @@ import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -117,7 +118,7 @@ final class TopologyReader {
         Place earlier = ids.putIfAbsent(node.id(), placed.id());
         if (earlier != null) {
             throw placed.id()
-                    .error("node ids must be distinct (" + Shown.quoted(node.id()) + " is on line " + earlier.line()
+                    .error("node ids must be distinct (" + Wording.quoted(node.id()) + " is on line " + earlier.line()
                             + " already): rename or remove one");
         }
         points += node.points().size();

@@ -5,6 +5,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.DialectRule;
+import dev.clockwise.topology.text.Wording;
 import java.math.BigDecimal;
 import java.util.Iterator;
 import java.util.Optional;
@@ -97,7 +98,7 @@ final class TopologyWriter {
         for (Node node : topology.nodes()) {
             for (String name : node.attributes().keySet()) {
                 if (!topology.rule().attributes().contains(name)) {
-                    throw new IllegalArgumentException("node " + Shown.quoted(node.id()) + " must not have " + name
+                    throw new IllegalArgumentException("node " + Wording.quoted(node.id()) + " must not have " + name
                             + ", which this placement of " + placement.keyField() + " " + placement.type()
                             + " does not ask for: remove the attribute; nothing was written");
                 }
@@ -110,7 +111,7 @@ final class TopologyWriter {
                 .filter(node -> !node.points().isEmpty())
                 .findFirst()
                 .ifPresent(node -> {
-                    throw new IllegalArgumentException("node " + Shown.quoted(node.id())
+                    throw new IllegalArgumentException("node " + Wording.quoted(node.id())
                             + " must not have points, as this placement makes them: remove them; nothing was written");
                 });
     }
@@ -121,12 +122,12 @@ final class TopologyWriter {
         for (Node node : topology.nodes()) {
             total += node.points().size();
             PlacedNode.outside(node, space).ifPresent(outside -> {
-                throw new IllegalArgumentException("points of node " + Shown.quoted(node.id())
+                throw new IllegalArgumentException("points of node " + Wording.quoted(node.id())
                         + " must be below the size of the space, " + space + " (was " + outside.toBigInteger()
                         + "): lower them; nothing was written");
             });
             if (node.points().size() > field.mostPoints()) {
-                throw new IllegalArgumentException("points of node " + Shown.quoted(node.id()) + " must be at most "
+                throw new IllegalArgumentException("points of node " + Wording.quoted(node.id()) + " must be at most "
                         + field.mostPoints() + " in number (was "
                         + node.points().size()
                         + "): name fewer; nothing was written");

@@ -1,7 +1,7 @@
 package dev.clockwise.topology.document;
 
 /**
- * The characters that documents and messages write as escapes: controls, line and paragraph separators, and those that
+ * The characters that documents write as escapes: controls, line and paragraph separators, and those that
  * are invisible, turn the direction of writing, or are half of a pair. A fixed list, so that every JVM writes the same
  * document.
  */

@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -33,7 +34,7 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
         @Override
         public String shown() {
             String shown = SECRET.matcher(text).replaceAll("//…@");
-            return quoted ? Shown.quoted(shown) : shown.isEmpty() ? "nothing" : Shown.cut(shown);
+            return quoted ? Wording.quoted(shown) : shown.isEmpty() ? "nothing" : Wording.brief(shown);
         }
     }
 
@@ -141,7 +142,7 @@ public sealed interface Value permits Value.Scalar, Value.Sequence, Value.Mappin
             throw meaning.equals(UnquotedText.NOTHING)
                     ? isNot(what, "text", remedy)
                     : place().error(what + " must be text (was " + scalar.shown() + ", which can be read as " + meaning
-                            + "): quote it as " + Shown.quoted(text));
+                            + "): quote it as " + Wording.quoted(text));
         }
         if (!DocumentText.isWellFormed(text)) {
             throw isNot(what, "well-formed Unicode", ": write both halves of the surrogate pair");

@@ -4,6 +4,7 @@ import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Mapping.Field;
 import dev.clockwise.topology.document.Value.Scalar;
 import dev.clockwise.topology.document.Value.Sequence;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -80,7 +81,7 @@ final class ValueReader {
         Place first = seen.putIfAbsent(name.text(), name.place());
         if (first != null) {
             throw name.place()
-                    .error("field " + Shown.quoted(name.text()) + " must be given once (it is on line " + first.line()
+                    .error("field " + Wording.quoted(name.text()) + " must be given once (it is on line " + first.line()
                             + " already): remove one of them");
         }
         return name;

@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.topology.text.Wording;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.SpecVersion;
@@ -133,7 +134,7 @@ final class YamlTokens implements Tokens {
 
     private void refuseAnchor(boolean alias, String name) {
         if (kind != DocumentKind.FOREIGN) {
-            String shown = kind == DocumentKind.TOPOLOGY ? Shown.cut((alias ? "*" : "&") + name) : NOT_SHOWN;
+            String shown = kind == DocumentKind.TOPOLOGY ? Wording.brief((alias ? "*" : "&") + name) : NOT_SHOWN;
             throw last.error((alias ? "aliases" : "anchors") + " are not allowed (was " + shown
                     + "): write the value out where it is used, or in quotes where it is text");
         }
@@ -141,7 +142,7 @@ final class YamlTokens implements Tokens {
 
     private void refuseTag(Optional<String> tag) {
         if (tag.isPresent() && kind != DocumentKind.FOREIGN) {
-            throw last.error("tags are not allowed (was " + (kind == DocumentKind.TOPOLOGY ? Shown.quoted(tag.get()) : NOT_SHOWN)
+            throw last.error("tags are not allowed (was " + (kind == DocumentKind.TOPOLOGY ? Wording.quoted(tag.get()) : NOT_SHOWN)
                     + "): remove it, and quote the value where it is text");
         }
     }

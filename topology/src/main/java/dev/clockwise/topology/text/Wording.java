@@ -11,15 +11,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Writes numbers, plurals, lists and foreign text for people, the same in every locale. Safe for any thread. */
-public class Wording {
+public final class Wording {
 
     /** Enough for one position of 2^64. */
     private static final int MOST_DIGITS = 20;
 
-    protected Wording() {}
+    private static final int LONGEST_VALUE = 60;
+    private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB");
+
+    private Wording() {}
 
     /** The text of UTF-8 bytes; null where they are not UTF-8. */
-    public static @Nullable String decode(byte[] bytes, int offset, int length) {
+    private static @Nullable String decode(byte[] bytes, int offset, int length) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -76,6 +79,11 @@ public class Wording {
 
     /** A whole number with thousands marked: {@code 21,486}. */
     public static String count(long number) {
+        return count(BigInteger.valueOf(number));
+    }
+
+    /** A whole number of any size, with thousands marked. */
+    public static String count(BigInteger number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
@@ -98,6 +106,23 @@ public class Wording {
         return share.toPercent(digits);
     }
 
+    /** An estimated part of 1, as {@code 21.5 %}. */
+    public static String percent(double part) {
+        return String.format(Locale.ROOT, "%.1f %%", 100 * part);
+    }
+
+    /** {@code 96 B}, {@code 1.5 KiB}, {@code 128 MiB}. */
+    public static String bytes(long bytes) {
+        double scaled = (double) bytes;
+        int unit = 0;
+        while (scaled >= 1024 && unit < BYTE_UNITS.size() - 1) {
+            scaled /= 1024;
+            unit++;
+        }
+        boolean whole = scaled >= 99.95 || scaled == Math.rint(scaled);
+        return String.format(Locale.ROOT, whole ? "%.0f %s" : "%.1f %s", scaled, BYTE_UNITS.get(unit));
+    }
+
     /** Whether a share that is something would be shown as {@code 0.0 %}, or nearly. */
     public static boolean isTiny(Share share) {
         return !share.isZero() && share.toDouble() < 0.0005 && share.numerator().bitLength() < 40;
@@ -108,8 +133,8 @@ public class Wording {
         BigInteger whole = share.denominator();
         String all = whole.bitLength() > 40 && whole.bitCount() == 1
                 ? "2^" + (whole.bitLength() - 1)
-                : String.format(Locale.ROOT, "%,d", whole);
-        return String.format(Locale.ROOT, "%,d", share.numerator()) + " of " + all;
+                : count(whole);
+        return count(share.numerator()) + " of " + all;
     }
 
     /** {@code 1 node}, {@code 2 nodes}. */
@@ -142,6 +167,31 @@ public class Wording {
         return plain.equals(word)
                 ? "'" + word.replace("'", "'\\''") + "'"
                 : "$'" + plain(word.replace("\\", "\\\\").replace("'", "\\'")) + "'";
+    }
+
+    /** A value for a message: escaped, and cut if it is long. */
+    public static String brief(String text) {
+        return plain(text.length() <= LONGEST_VALUE ? text : text.substring(0, boundary(text, LONGEST_VALUE)) + "…");
+    }
+
+    /** As {@link #brief}, in quotes. */
+    public static String quoted(String text) {
+        return '"' + brief(text) + '"';
+    }
+
+    /** A message, escaped. If it is longer than {@code limit}, it loses its middle, because the remedy is at the end. */
+    public static String message(String text, int limit) {
+        String line = plain(text);
+        if (line.length() <= limit) {
+            return line;
+        }
+        int tail = limit / 3;
+        return line.substring(0, boundary(line, limit - tail - 3)) + " … " + line.substring(boundary(line, line.length() - tail));
+    }
+
+    /** The index, or one less if it would split a surrogate pair. */
+    private static int boundary(String text, int index) {
+        return Character.isLowSurrogate(text.charAt(index)) ? index - 1 : index;
     }
 
     /** Text cut to a width, with an ellipsis where it was longer. */

@@ -150,14 +150,14 @@ class MalformedDocumentsTest {
         assertThat(message)
                 .hasSizeLessThan(400)
                 .doesNotContain("\n", "\0", "\u202e")
-                .contains("\\u000a\\u0000\\u202e\ud83d");
+                .contains("\\x0a\\x00\\u202e\ud83d");
     }
 
     @Test
     void theNameIsTakenAsItIs() {
         DocumentException refusal =
                 catchThrowableOfType(DocumentException.class, () -> TopologyDocument.parse("", "a\nb.yaml"));
-        assertThat(refusal).hasMessageStartingWith("a\\u000ab.yaml:1:1: ");
+        assertThat(refusal).hasMessageStartingWith("a\\x0ab.yaml:1:1: ");
         assertThat(refusal.document()).isEqualTo("a\nb.yaml");
         assertThat(refusal.line()).hasValue(1);
         assertThat(refusal.column()).hasValue(1);
