@@ -23,6 +23,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,7 +64,7 @@ public final class Clockwise implements Runnable {
     /** Runs the command against {@code terminal} and gives its exit code. */
     static int run(Terminal terminal, String... arguments) {
         StringWriter help = new StringWriter(); // picocli has no handler for help that cannot be printed
-        CommandLine command = commandLine(terminal, new PrintWriter(help));
+        CommandLine command = commandLine(terminal, new PrintWriter(help), arguments.length == 0 ? "" : arguments[0]);
         int code;
         try {
             code = command.execute(arguments);
@@ -81,22 +82,35 @@ public final class Clockwise implements Runnable {
         return code;
     }
 
+    /** The verb that was asked for, or else all. Reading the options of every verb would slow down the start. */
+    private static List<Object> verbs(Terminal terminal, String asked) {
+        List<Object> all = List.of(
+                new UpCommand(terminal),
+                new PasswordCommand(terminal),
+                new OwnerCommand(terminal),
+                new ExplainCommand(terminal),
+                new BalanceCommand(terminal),
+                new PlanCommand(terminal),
+                new CompareCommand(terminal),
+                new CheckCommand(terminal),
+                new DiffCommand(terminal),
+                new ImportCommand(terminal),
+                new AdoptCommand(terminal),
+                new DialectsCommand(terminal),
+                new CompletionCommand(terminal));
+        for (Object verb : all) {
+            Command command = Objects.requireNonNull(verb.getClass().getAnnotation(Command.class));
+            if (command.name().equals(asked) && !(verb instanceof CompletionCommand)) {
+                return List.of(verb);
+            }
+        }
+        return all;
+    }
+
     /** The command with its verbs. */
-    private static CommandLine commandLine(Terminal terminal, PrintWriter help) {
+    private static CommandLine commandLine(Terminal terminal, PrintWriter help, String verb) {
         CommandLine root = new CommandLine(new Clockwise());
-        root.addSubcommand(new UpCommand(terminal));
-        root.addSubcommand(new PasswordCommand(terminal));
-        root.addSubcommand(new OwnerCommand(terminal));
-        root.addSubcommand(new ExplainCommand(terminal));
-        root.addSubcommand(new BalanceCommand(terminal));
-        root.addSubcommand(new PlanCommand(terminal));
-        root.addSubcommand(new CompareCommand(terminal));
-        root.addSubcommand(new CheckCommand(terminal));
-        root.addSubcommand(new DiffCommand(terminal));
-        root.addSubcommand(new ImportCommand(terminal));
-        root.addSubcommand(new AdoptCommand(terminal));
-        root.addSubcommand(new DialectsCommand(terminal));
-        root.addSubcommand(new CompletionCommand(terminal));
+        verbs(terminal, verb).forEach(root::addSubcommand);
         root.setOut(help);
         root.setErr(new PrintWriter(terminal.error(), true, StandardCharsets.UTF_8));
         root.setExpandAtFiles(false); // a key may start with @

@@ -1,5 +1,6 @@
 /**
- * The verb {@code import}.
+ * The verb {@code import}. {@code ImportCommand} chooses the pools, writes their topology documents and prints the
+ * remarks. The configurations are read in the module {@code imports}: start at {@link dev.clockwise.imports.Configuration}.
  */
 @NullMarked
 package dev.clockwise.cli.imports;
