@@ -46,11 +46,11 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What the README and the page on leaving show is what happens: their Java is compiled and run, their commands print
+ * What the README and its documents show is what happens: their Java is compiled and run, their commands print
  * what they say, their links lead.
  */
 class ReadmeTest {
@@ -58,7 +58,8 @@ class ReadmeTest {
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)\\n *```", Pattern.DOTALL);
     private static final String README = "README.md";
     private static final String LEAVING = "docs/leaving.md";
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#]+)\\)");
+    private static final List<String> GUIDE = List.of(README, "docs/router.md", "docs/placements.md", "docs/library.md", "docs/guarantees.md", "docs/tour.md");
+    private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)[)#]");
     private static final String COMMAND = "$ ./clockwise ";
 
     @TempDir
@@ -69,10 +70,10 @@ class ReadmeTest {
         assertThat(blocks("java")).hasSize(5);
         Object[] values = run(blocks("java").get(0), "ring, owner, copies, move, balance");
         Placement ring = (Placement) values[0];
-        assertThat(values[1]).isEqualTo(ring.owner("user:42"));
+        assertThat(values[1]).isEqualTo(ring.owner("user:42").id());
         List<?> copies = (List<?>) values[2];
         assertThat(copies).hasSize(3);
-        assertThat(copies.get(0)).isEqualTo(values[1]);
+        assertThat(((Node) copies.get(0)).id()).isEqualTo(values[1]);
         Movement move = (Movement) values[3];
         assertThat(move.flows()).extracting(Flow::to).extracting(Node::id).containsOnly("cache-4");
         assertThat(((Balance) values[4]).nodes()).hasSize(3);
@@ -136,7 +137,7 @@ class ReadmeTest {
                 "`modulo`");
         String line = text().replace('\n', ' ');
         String exceptions =
-                line.substring(line.indexOf("Three promise neither"), line.indexOf(". Of the planned ones"));
+                line.substring(line.indexOf("Three placements do not"), line.indexOf("A planner may move"));
         List<Node> nodes =
                 IntStream.range(0, 12).mapToObj(i -> Node.of("n" + i)).toList();
         names.forEach((rule, name) -> {
@@ -275,8 +276,8 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {README, LEAVING})
-    void theCommandsPrintWhatIsShown(String page) throws IOException {
+    @CsvSource({README + ", 1", "docs/tour.md, 13", LEAVING + ", 6"})
+    void theCommandsPrintWhatIsShown(String page, int least) throws IOException {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;
         for (String block : blocks(page, "console")) {
@@ -297,7 +298,7 @@ class ReadmeTest {
             printed.removeIf(String::isEmpty);
             assertThat(printed).isEqualTo(shown);
         }
-        assertThat(commands).isGreaterThanOrEqualTo(6);
+        assertThat(commands).isGreaterThanOrEqualTo(least);
     }
 
     private List<String> output(String command, String keys) {
@@ -320,21 +321,36 @@ class ReadmeTest {
                 .toList());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {README, LEAVING})
-    void theLinksLeadToFiles(String page) throws IOException {
-        Path file = ExampleFiles.root().resolve(page);
-        Matcher link = LINK.matcher(text(page));
-        int links = 0;
-        while (link.find()) {
-            links++;
-            assertThat(file.resolveSibling(link.group(1))).exists();
+    @Test
+    void theFourPlansGiveTheirTable() throws IOException {
+        List<String> commands = blocks(README, "sh").get(1).lines().toList();
+        assertThat(commands).hasSize(4);
+        for (String command : commands) {
+            String words = command.replace("./clockwise ", "").replace("--html ", "--json --html " + folder + "/");
+            JsonNode plan = CommandRun.of(words.split(" ", -1)).json();
+            assertThat(text(README)).contains(String.format(Locale.ROOT, "| `%s` | %.1f %% | %.2f |",
+                    command.replaceAll(".*--add e | --html.*", ""), 100 * plan.at("/moved/share").asDouble(), plan.at("/after/maxOverMean").asDouble()));
         }
-        assertThat(links).isGreaterThanOrEqualTo(3);
+    }
+
+    @Test
+    void theLinksLeadToFiles() throws IOException {
+        Path root = ExampleFiles.root();
+        List<Path> targets = new ArrayList<>();
+        try (Stream<Path> files = Stream.concat(Files.list(root), Files.walk(root.resolve("docs")))) {
+            for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                LINK.matcher(Files.readString(page)).results().forEach(link -> targets.add(page.resolveSibling(link.group(1))));
+            }
+        }
+        assertThat(targets).hasSizeGreaterThan(50).filteredOn(Files::notExists).isEmpty();
     }
 
     private static List<String> blocks(String language) throws IOException {
-        return blocks(README, language);
+        List<String> all = new ArrayList<>();
+for (String page : GUIDE) {
+all.addAll(blocks(page, language));
+}
+return all;
     }
 
     /** The blocks of a language, those in lists with their indent. */
@@ -350,7 +366,11 @@ class ReadmeTest {
     }
 
     private static String text() throws IOException {
-        return text(README);
+        StringBuilder all = new StringBuilder();
+for (String page : GUIDE) {
+all.append(text(page));
+}
+return all.toString();
     }
 
     private static String text(String page) throws IOException {
