@@ -121,7 +121,8 @@ public final class KeyMovement {
     public Balance balanceBefore() {
         Map<String, Share> shares = new HashMap<>();
         rows.forEach((id, row) -> {
-            long moved = row.moved.values().stream().mapToLong(count -> count.keys).sum();
+            long moved =
+                    row.moved.values().stream().mapToLong(count -> count.keys).sum();
             shares.put(id, Share.of(row.kept + moved, keys));
         });
         return Balance.of(before, Method.COUNTED, shares);

@@ -3,9 +3,9 @@ package dev.clockwise;
 import dev.clockwise.movement.CopySweep;
 import dev.clockwise.movement.ExactMovement;
 import dev.clockwise.movement.ExpectedMovement;
+import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;
-import dev.clockwise.placement.Arcs;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -134,8 +134,8 @@ public final class Movement {
             throw new IllegalArgumentException("a movement in which any node may send keys to any other lists at most "
                     + MAX_FLOWS + " flows (was " + pairs(before, after) + " pairs of nodes): count keys instead");
         }
-        throw new IllegalArgumentException(
-                movement + " cannot be computed (their owners do not repeat within 2^24 positions): count keys instead");
+        throw new IllegalArgumentException(movement
+                + " cannot be computed (their owners do not repeat within 2^24 positions): count keys instead");
     }
 
     private static boolean haveArcs(Placement before, Placement after) {
@@ -143,11 +143,13 @@ public final class Movement {
     }
 
     private static long pairs(Placement before, Placement after) {
-        return (1L + before.topology().nodes().size()) * (1L + after.topology().nodes().size());
+        return (1L + before.topology().nodes().size())
+                * (1L + after.topology().nodes().size());
     }
 
     private static String types(Placement before, Placement after) {
-        return before.topology().rule().type() + " and " + after.topology().rule().type();
+        return before.topology().rule().type() + " and "
+                + after.topology().rule().type();
     }
 
     private static void requireOneHash(Placement before, Placement after) {

@@ -1,11 +1,11 @@
 package dev.clockwise;
 
-import dev.clockwise.placement.KeyMeasure;
+import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.ExpectedOwnership;
+import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.Residues;
-import dev.clockwise.placement.Arcs;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,8 +45,7 @@ final class Shares {
 
     private static void addArcs(Arcs arcs, KeyMeasure.Tally[] tallies) {
         for (int cell = 0; cell < arcs.cells(); cell++) {
-            tallies[arcs.ownerNumber(cell)].add(
-                    arcs.start(cell), arcs.end(cell));
+            tallies[arcs.ownerNumber(cell)].add(arcs.start(cell), arcs.end(cell));
         }
     }
 

@@ -80,7 +80,9 @@ public record Space(BigInteger size) {
 
     /** A position for people: decimal in a space of up to a million positions, else {@link #hex}. */
     public String format(Position position) {
-        return size.compareTo(BigInteger.valueOf(1_000_000)) <= 0 ? position.toBigInteger().toString() : hex(position);
+        return size.compareTo(BigInteger.valueOf(1_000_000)) <= 0
+                ? position.toBigInteger().toString()
+                : hex(position);
     }
 
     /** Hexadecimal, padded to this space's width, such as {@code 0x00ff} in a space of 2^16. */

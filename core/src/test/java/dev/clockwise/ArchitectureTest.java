@@ -66,13 +66,7 @@ class ArchitectureTest {
         noClasses()
                 .should()
                 .dependOnClassesThat(resideInAPackage("dev.clockwise..")
-                        .and(not(resideInAnyPackage(
-                                "dev.clockwise",
-                                HASH,
-                                PLACEMENT,
-                                MOVEMENT,
-                                PLANNER,
-                                LOAD)))
+                        .and(not(resideInAnyPackage("dev.clockwise", HASH, PLACEMENT, MOVEMENT, PLANNER, LOAD)))
                         .or(not(resideInAnyPackage(
                                 "dev.clockwise..",
                                 "java.lang..",

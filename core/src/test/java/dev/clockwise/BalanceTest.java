@@ -80,9 +80,7 @@ class BalanceTest {
 
     @Test
     void methodsAreNamedInLowerCase() {
-        assertThat(Method.values())
-                .extracting(Method::toString)
-                .containsExactly("exact", "expected", "counted");
+        assertThat(Method.values()).extracting(Method::toString).containsExactly("exact", "expected", "counted");
     }
 
     /** The native ring at its default: how even it is without any planning. */

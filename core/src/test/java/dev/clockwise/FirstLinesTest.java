@@ -49,7 +49,8 @@ class FirstLinesTest {
 
     @Test
     void aRingIsMadeOfAnyCollectionOfIds() {
-        assertThat(Placement.ring(Set.of("b", "a")).topology()).isEqualTo(Placement.ring("a", "b").topology());
+        assertThat(Placement.ring(Set.of("b", "a")).topology())
+                .isEqualTo(Placement.ring("a", "b").topology());
     }
 
     @Test

@@ -50,7 +50,8 @@ class GoldenMappingTest {
         HOME_GROWN {
             @Override
             PlacementRule with(HashFunction hash) {
-                return RingRule.of(PositionHash.of(hash, DigestCut.first(Math.min(4, hash.digestBytes())), Space.bits(32)))
+                return RingRule.of(
+                                PositionHash.of(hash, DigestCut.first(Math.min(4, hash.digestBytes())), Space.bits(32)))
                         .withLabel("{id}#{i}")
                         .withPoints(100)
                         .withBoundary(Boundary.STRICTLY_AFTER);
@@ -444,7 +445,8 @@ class GoldenMappingTest {
             String name = shape + " " + hash;
             assertThat(checksum(shape, shape.with(hash))).as(PROMISE, name).isEqualTo(golden.get(name));
         }
-        assertThat(golden).hasSize(Shape.values().length * HashFunction.standard().size());
+        assertThat(golden)
+                .hasSize(Shape.values().length * HashFunction.standard().size());
         assertThat(golden.values()).doesNotHaveDuplicates();
     }
 }

@@ -22,8 +22,7 @@ class KeyDoorsTest {
             Placement.ring(IntStream.range(0, 40).mapToObj(i -> "n" + i).toArray(String[]::new));
 
     private static final Placement MD5 = Placement.of(Topology.of(
-            RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
-                    .withLabel("{id}-{i}"),
+            RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128))).withLabel("{id}-{i}"),
             RING.topology().nodes()));
 
     @Test

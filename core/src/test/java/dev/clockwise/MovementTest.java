@@ -68,8 +68,8 @@ class MovementTest {
 
     @Nested
     class DifferentHashes {
-        private final Placement other = Placement.of(
-                Topology.of(RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)), List.of(Node.of("a"), Node.of("x"))));
+        private final Placement other = Placement.of(Topology.of(
+                RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)), List.of(Node.of("a"), Node.of("x"))));
 
         @Test
         void areNotComparedExactly() {
@@ -110,8 +110,7 @@ class MovementTest {
             assertThat(Movement.isExact(ring, other)).isFalse();
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.expected(ring, ring.minus("a")))
-                    .withMessage(
-                            "the movement between ring and ring is exact, not expected: use Movement.of");
+                    .withMessage("the movement between ring and ring is exact, not expected: use Movement.of");
         }
 
         @Test
@@ -221,7 +220,8 @@ class MovementTest {
             Movement movement = Movement.between(before, after);
             assertThat(movement.method()).isEqualTo(Method.EXACT);
             assertThat(movement.flows())
-                    .extracting(flow -> flow.from().id() + flow.to().id() + " " + flow.share().toFraction())
+                    .extracting(flow -> flow.from().id() + flow.to().id() + " "
+                            + flow.share().toFraction())
                     .containsExactly("ba " + ((1L << 52) - (1L << 40)) + "/18446744073709551616");
         }
 
@@ -252,7 +252,8 @@ class MovementTest {
                     Node.of("c").withWeight("0.000000001"));
             assertThat(Movement.bestMethod(before, ring)).isEqualTo(Method.COUNTED);
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Movement.of(before, before.plus(Node.of("d").withWeight("0.001"))))
+                    .isThrownBy(
+                            () -> Movement.of(before, before.plus(Node.of("d").withWeight("0.001"))))
                     .withMessage("the movement between modulo and modulo cannot be computed (their owners do not repeat"
                             + " within 2^24 positions): count keys instead");
         }
@@ -269,8 +270,8 @@ class MovementTest {
                         + " nodes): count keys instead";
         private final Placement modulo = many(ModuloRule.NATIVE, 2_048);
         private final Placement sparse = many(RingRule.ofPoints(1), 2_048);
-        private final Placement otherHash =
-                many(RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)).withPoints(1), 2_048);
+        private final Placement otherHash = many(
+                RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)).withPoints(1), 2_048);
 
         private static Placement many(PlacementRule rule, int nodes) {
             return Placement.of(Topology.of(

@@ -163,7 +163,8 @@ class NativeSpreadTest {
         private double[] lengths() {
             RingArcs arcs = (RingArcs) ring().ownership();
             return IntStream.range(1, arcs.cells() - 1)
-                    .mapToDouble(cell -> fraction(arcs.end(cell).low() - arcs.start(cell).low()))
+                    .mapToDouble(cell ->
+                            fraction(arcs.end(cell).low() - arcs.start(cell).low()))
                     .toArray();
         }
     }
@@ -192,8 +193,9 @@ class NativeSpreadTest {
     @EnumSource
     void pointsFillTheSpaceEvenly(Names names) {
         RingArcs arcs = (RingArcs) names.ring().ownership();
-        long[] points =
-                IntStream.range(1, arcs.cells()).mapToLong(cell -> arcs.start(cell).low()).toArray();
+        long[] points = IntStream.range(1, arcs.cells())
+                .mapToLong(cell -> arcs.start(cell).low())
+                .toArray();
         assertChance(gTest(even(256), bytes(points, 56)));
     }
 

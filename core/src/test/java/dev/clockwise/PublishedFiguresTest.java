@@ -109,8 +109,7 @@ class PublishedFiguresTest {
         private static final long[] KEYS = {7, 30, 50, 83, 99};
 
         private final Placement face = Placement.of(Topology.of(
-                RingRule.TOKENS.withSpace(Space.modulus(100)),
-                List.of(at("A", 12), at("B", 45), at("C", 78))));
+                RingRule.TOKENS.withSpace(Space.modulus(100)), List.of(at("A", 12), at("B", 45), at("C", 78))));
 
         private static Node at(String id, long point) {
             return Node.of(id).withPoints(List.of(Position.of(point)));

@@ -202,12 +202,7 @@ public final class PlannedEvenness {
             losses.add(worstLoss(placement));
         }
         System.out.printf(
-                Locale.ROOT,
-                "%d copies, %d zones, copies max/mean %s, loss %s%n",
-                COPIES,
-                zones,
-                loads,
-                losses);
+                Locale.ROOT, "%d copies, %d zones, copies max/mean %s, loss %s%n", COPIES, zones, loads, losses);
     }
 
     /** A ring grown to a size that the zones divide, then changed by joins and leaves in turn. */

@@ -74,8 +74,8 @@ public final class Clockwise implements Runnable {
             code = fault(terminal, command, e);
         } catch (OutOfMemoryError e) {
             terminal.tell("clockwise: not enough memory (was limited to "
-                            + (Runtime.getRuntime().maxMemory() >> 20)
-                            + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or lower points or weights");
+                    + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or lower points or weights");
             code = Exit.FAULT;
         }
         terminal.error().flush();

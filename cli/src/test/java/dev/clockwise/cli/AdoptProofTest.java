@@ -33,7 +33,9 @@ class AdoptProofTest {
         Path out = folder.resolve("o.yaml");
         CommandRun run = CommandRun.of("adopt", file.toString(), "--out", out.toString());
         assertThat(run.code()).as(run.err()).isZero();
-        assertThat(run.text()).startsWith("every key keeps its node (" + proof + ")\n").doesNotContain(" of 0 ");
+        assertThat(run.text())
+                .startsWith("every key keeps its node (" + proof + ")\n")
+                .doesNotContain(" of 0 ");
         assertThat(Placement.of(TopologyDocument.read(out)).owner("user:42").id())
                 .isEqualTo(Placement.of(TopologyDocument.read(file))
                         .owner("user:42")

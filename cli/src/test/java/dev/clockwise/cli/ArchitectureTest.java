@@ -75,7 +75,8 @@ class ArchitectureTest extends ModuleArchitecture {
         slices().matching("dev.clockwise.cli.(*)")
                 .should()
                 .notDependOnEachOther()
-                .ignoreDependency(alwaysTrue(), resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options"))
+                .ignoreDependency(
+                        alwaysTrue(), resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options"))
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
                 .check(classes);
     }

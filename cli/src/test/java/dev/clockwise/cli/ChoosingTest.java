@@ -48,8 +48,7 @@ class ChoosingTest {
         assertThat(text).contains("$ ./clockwise " + command + "\n");
         String nodes =
                 IntStream.rangeClosed(1, count).mapToObj(i -> "node-" + i).collect(Collectors.joining(","));
-        JsonNode json = CommandRun.of("compare", "--nodes", nodes, "--json")
-                .json();
+        JsonNode json = CommandRun.of("compare", "--nodes", nodes, "--json").json();
         Map<String, JsonNode> placements = new HashMap<>();
         json.get("placements")
                 .forEach(each -> placements.put(each.get("placement").asString(), each));

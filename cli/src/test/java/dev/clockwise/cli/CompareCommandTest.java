@@ -156,7 +156,8 @@ class CompareCommandTest {
 
     @Test
     void jumpTakesItsJoinerAtTheEndOfTheList() {
-        JsonNode join = placement(json("--nodes", "b,c,d", "--add", "a"), "jump").get("join");
+        JsonNode join =
+                placement(json("--nodes", "b,c,d", "--add", "a"), "jump").get("join");
         assertThat(join.get("share").asDouble()).isEqualTo(0.25);
         assertThat(join.get("needless").get("share").asDouble()).isZero();
     }
@@ -378,13 +379,13 @@ class CompareCommandTest {
         CommandRun run = CommandRun.of("compare", "-t", file);
         assertThat(run.lines().stream().filter(line -> !line.startsWith("Advice")))
                 .allMatch(line -> line.length() <= 100);
-        assertThat(CommandRun.atTerminal("compare", "-t", file).text())
-                .contains("\u001b[1mAdvice\u001b[0m: ");
+        assertThat(CommandRun.atTerminal("compare", "-t", file).text()).contains("\u001b[1mAdvice\u001b[0m: ");
     }
 
     @Test
     void aPlacementThatIsKeptIsNotComparedWithItself() {
-        JsonNode advice = json("--nodes", "shard-0,shard-1,shard-2", "--placement", "jump").get("advice");
+        JsonNode advice = json("--nodes", "shard-0,shard-1,shard-2", "--placement", "jump")
+                .get("advice");
         assertThat(advice.get("keep").asBoolean()).isTrue();
         assertThat(advice.get("reason").asString()).doesNotContain("while jump");
     }

@@ -75,7 +75,8 @@ class DialectsCommandTest {
         JsonNode all = CommandRun.of("dialects", "--json").json();
         assertThat(all.get("dialects")).hasSize(Dialects.all().size());
         assertThat(all.get("refused")).hasSize(Dialects.refused().size());
-        JsonNode one = CommandRun.of("dialects", "xmemcached-libmemcached", "--json").json();
+        JsonNode one =
+                CommandRun.of("dialects", "xmemcached-libmemcached", "--json").json();
         assertThat(one.get("name").asString()).isEqualTo("xmemcached-libmemcached");
         assertThat(one.get("proof").asString()).isEqualTo("run");
         assertThat(one.get("points").isNull()).isTrue();

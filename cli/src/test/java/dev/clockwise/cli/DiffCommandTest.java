@@ -176,7 +176,8 @@ class DiffCommandTest {
         String left = document("left.yaml", "{ dialect: uhashring }", DiffCommandTest::server);
         String python = document("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::bare);
         assertThat(differing("diff", left, "--owners", owners(python)).lines())
-                .contains("cause           dialect: uhashring on the left, pymemcache on the right",
+                .contains(
+                        "cause           dialect: uhashring on the left, pymemcache on the right",
                         "                with that changed all 3,000 keys tried have the same node");
         Path few = folder.resolve("few.tsv");
         Files.writeString(few, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");

@@ -54,7 +54,8 @@ class ExplainCommandTest {
     }
 
     private static JsonNode json(String key) {
-        return CommandRun.of("explain", "--nodes", "a,b", "--placement", TAGGED, "--json", key).json();
+        return CommandRun.of("explain", "--nodes", "a,b", "--placement", TAGGED, "--json", key)
+                .json();
     }
 
     @Test

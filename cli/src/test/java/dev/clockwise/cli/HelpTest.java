@@ -64,14 +64,7 @@ class HelpTest {
         CommandRun run = CommandRun.of("completion");
         assertThat(run.code()).isZero();
         assertThat(run.text())
-                .contains(
-                        "_complete_clockwise",
-                        "--nodes",
-                        "balance",
-                        "compare",
-                        "--json",
-                        "dialects",
-                        "--within");
+                .contains("_complete_clockwise", "--nodes", "balance", "compare", "--json", "dialects", "--within");
     }
 
     @ParameterizedTest
@@ -164,18 +157,7 @@ class HelpTest {
      */
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "",
-                "owner",
-                "explain",
-                "balance",
-                "plan",
-                "check",
-                "compare",
-                "import",
-                "adopt",
-                "dialects"
-            })
+            strings = {"", "owner", "explain", "balance", "plan", "check", "compare", "import", "adopt", "dialects"})
     void everyExampleRuns(String verb) {
         CommandRun help = verb.isEmpty() ? CommandRun.of("--help") : CommandRun.of(verb, "--help");
         List<String> examples = help.lines().stream()
@@ -184,8 +166,7 @@ class HelpTest {
                 .toList();
         assertThat(examples).isNotEmpty();
         for (String example : examples) {
-            String[] arguments = example
-                    .substring("clockwise ".length())
+            String[] arguments = example.substring("clockwise ".length())
                     .replace("examples/", ExampleFiles.root() + "/examples/")
                     .split(" +", -1);
             for (int i = 0; i < arguments.length; i++) {

@@ -73,8 +73,8 @@ class ImportCommandTest {
                     p: { hash: crc32, servers: ["a:1:5", "b:1:1"] } | "a:1" gets 100.0 % of all keys, not 83.3 %, which leaves none for 1 of 2 servers (exact)
                     """)
     void aHeavyServerThatTakesAllIsWarnedOf(String configuration, String figure) {
-        CommandRun run =
-                CommandRun.withInput(configuration.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", "twemproxy");
+        CommandRun run = CommandRun.withInput(
+                configuration.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", "twemproxy");
         assertThat(run.code()).as(run.err()).isEqualTo(1);
         assertThat(run.err())
                 .contains(
@@ -269,8 +269,9 @@ class ImportCommandTest {
             assertThat(out).hasContent("as it was");
         }
         assertThat(CommandRun.of("import", garbage).err())
-                .isEqualTo("clockwise import: " + garbage
-                        + ":1:1: a document must be plain text (was U+0001): remove it, or write it as \\u0001 in double quotes\n");
+                .isEqualTo(
+                        "clockwise import: " + garbage
+                                + ":1:1: a document must be plain text (was U+0001): remove it, or write it as \\u0001 in double quotes\n");
         String text = file("u.yml", "hello");
         assertThat(CommandRun.of("import", text).err())
                 .startsWith(
@@ -291,7 +292,8 @@ class ImportCommandTest {
     @CsvSource({"3, 1", "0, 0"})
     void onlyAnotherDatabaseThan0IsWarnedOf(int database, int code) throws IOException {
         CommandRun run = CommandRun.of(
-                "import", file("t.yml", "a:", "  servers:", "    - a:6379:1", "  redis: true", "  redis_db: " + database));
+                "import",
+                file("t.yml", "a:", "  servers:", "    - a:6379:1", "  redis: true", "  redis_db: " + database));
         assertThat(run.code()).isEqualTo(code);
         assertThat(run.err().contains(":5: warning: redis_db: 3")).isEqualTo(code == 1);
     }

@@ -63,7 +63,8 @@ class PlanApplyTest {
     @Test
     void commentsSurviveInAHiddenCopy() throws IOException {
         Path old = folder.resolve("t.yaml.epoch-4");
-        assertThat(apply("-t " + file("# call Ana first\n" + TWO) + " --add c").text()).contains("the old text is in " + old);
+        assertThat(apply("-t " + file("# call Ana first\n" + TWO) + " --add c").text())
+                .contains("the old text is in " + old);
         assertThat(old).hasContent("# call Ana first\n" + TWO);
         assertThat(Files.getPosixFilePermissions(old)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
@@ -120,8 +121,10 @@ class PlanApplyTest {
         Path file = file(TWO);
         Path pipe = folder.resolve("keys");
         Path page = folder.resolve("plan.html");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-        FutureTask<CommandRun> run = new FutureTask<>(() -> apply("-t " + file + " --add c --keys " + pipe + " --html " + page));
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        FutureTask<CommandRun> run =
+                new FutureTask<>(() -> apply("-t " + file + " --add c --keys " + pipe + " --html " + page));
         new Thread(run).start();
         String other = TWO.replace("4", epoch).replace("b", "z");
         try (OutputStream keys = Files.newOutputStream(pipe)) {
@@ -136,17 +139,21 @@ class PlanApplyTest {
     @Test
     void brokenOutputDoesNotHideWhatHappened() throws IOException {
         for (String why : List.of("Broken pipe", "No space left on device")) {
-            assertThat(CommandRun.withBrokenOutput(why, applying("-t " + file(TWO) + " --add c")).err()).startsWith("applied: ");
+            assertThat(CommandRun.withBrokenOutput(why, applying("-t " + file(TWO) + " --add c"))
+                            .err())
+                    .startsWith("applied: ");
         }
-        assertThat(CommandRun.withBrokenOutput("Broken pipe", applying("-t " + file(MODULO) + " --add c")).code())
+        assertThat(CommandRun.withBrokenOutput("Broken pipe", applying("-t " + file(MODULO) + " --add c"))
+                        .code())
                 .isEqualTo(Exit.FOUND);
     }
 
     @Test
     void eachWrittenFileIsNamedButNotInsideJson() throws IOException {
         Files.writeString(folder.resolve("keys"), "k\n");
-        String options = "-t @/t.yaml --remove a --remove b --add c --keys @/keys --cold @/cold --html @/page --save @/next"
-                .replace("@", folder.toString());
+        String options =
+                "-t @/t.yaml --remove a --remove b --add c --keys @/keys --cold @/cold --html @/page --save @/next"
+                        .replace("@", folder.toString());
         String told = """
                 applied: @/t.yaml is now at epoch 5
                 wrote 1 cold key to @/cold

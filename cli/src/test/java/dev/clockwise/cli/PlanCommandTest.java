@@ -188,8 +188,12 @@ class PlanCommandTest {
 
     @Test
     void jumpWarnsUnlessTheEndOfItsListChanges() {
-        assertThat(CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--add", "a").code()).isZero();
-        assertThat(CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--remove", "b").code()).isZero();
+        assertThat(CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--add", "a")
+                        .code())
+                .isZero();
+        assertThat(CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--remove", "b")
+                        .code())
+                .isZero();
         CommandRun run = CommandRun.of("plan", "--nodes", "d,c,b", "--placement", "jump", "--remove", "d");
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err()).startsWith("warning: 50.0 % of keys move between nodes that did not change (expected)");
@@ -211,9 +215,9 @@ class PlanCommandTest {
                 CommandRun.of("plan", "-t", table.toString(), "--zone", "c=zz", "--html", page.toString(), "--json");
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
-                .isEqualTo(
-                        "wrote the page to " + page + "\nwarning: 6.2 % of keys move between nodes that did not change (exact): the planner evens what"
-                                + " was not even by weight and zone, in whole slots where there are slots\n");
+                .isEqualTo("wrote the page to " + page
+                        + "\nwarning: 6.2 % of keys move between nodes that did not change (exact): the planner evens what"
+                        + " was not even by weight and zone, in whole slots where there are slots\n");
         assertThat(run.json().get("needless").get("share").asDouble()).isCloseTo(0.0620, within(0.0001));
         assertThat(Files.readString(page))
                 .contains(run.err().lines().toList().get(1), "the planner assigned")
@@ -224,15 +228,15 @@ class PlanCommandTest {
     @Test
     void pointsOfTwoDocumentsThatDifferAreWarnedOf() throws IOException {
         Path before = Files.writeString(folder.resolve("before.yaml"), THREE_SLOTS);
-        String swapped = THREE_SLOTS.replace("id: a, slots: \"0\"", "id: a, slots: \"1\"")
+        String swapped = THREE_SLOTS
+                .replace("id: a, slots: \"0\"", "id: a, slots: \"1\"")
                 .replace("id: b, slots: \"1\"", "id: b, slots: \"0\"");
         Path after = Files.writeString(folder.resolve("after.yaml"), swapped);
         CommandRun run = CommandRun.of("plan", before.toString(), after.toString());
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
-                .isEqualTo(
-                        "warning: 66.7 % of keys move between nodes that did not change (exact): the slots that the"
-                                + " documents give them differ\n");
+                .isEqualTo("warning: 66.7 % of keys move between nodes that did not change (exact): the slots that the"
+                        + " documents give them differ\n");
     }
 
     /** Moduli near the size of the space are not independent: whole periods do not fit, and hardly a key moves. */

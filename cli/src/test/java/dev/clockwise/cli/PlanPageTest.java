@@ -70,7 +70,9 @@ class PlanPageTest extends InBrowser {
                 "--nodes a --remove a",
                 "--nodes a=0 --add b")) {
             CommandRun run = plan(change.split(" ", -1));
-            assertThat(figures(text("td, caption"))).as(change).containsAll(figures(run.text().replaceAll("wrote the page to .*", "") + run.err()));
+            assertThat(figures(text("td, caption")))
+                    .as(change)
+                    .containsAll(figures(run.text().replaceAll("wrote the page to .*", "") + run.err()));
             assertThat(run.text()).as(change).containsAnyOf(text(".core"), text("h1"));
             assertThat(text(".warning")).isEqualTo(run.err().strip());
             assertThat(shapes(".arcs path")).as(change).isGreaterThan(1);

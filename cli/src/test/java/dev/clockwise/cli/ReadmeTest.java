@@ -58,7 +58,8 @@ class ReadmeTest {
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)\\n *```", Pattern.DOTALL);
     private static final String README = "README.md";
     private static final String LEAVING = "docs/leaving.md";
-    private static final List<String> GUIDE = List.of(README, "docs/router.md", "docs/placements.md", "docs/library.md", "docs/guarantees.md", "docs/tour.md");
+    private static final List<String> GUIDE = List.of(
+            README, "docs/router.md", "docs/placements.md", "docs/library.md", "docs/guarantees.md", "docs/tour.md");
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)[)#]");
     private static final String COMMAND = "$ ./clockwise ";
 
@@ -110,7 +111,7 @@ class ReadmeTest {
         assertThat(((Placement) values[0]).topology().rule()).isEqualTo(SlotsRule.NATIVE);
         Movement move = Movement.of(Placement.of((Topology) values[1]), Placement.of((Topology) values[2]));
         assertThat(move.flows()).extracting(Flow::to).extracting(Node::id).containsOnly("d");
-        Matcher named = Pattern.compile("\\| `(\\w+Rule\\.\\w+(\\(8\\))?)` \\|").matcher(text());
+        Matcher named = Pattern.compile("\\| `(\\w+Rule\\.\\w+)` \\|").matcher(text());
         int rules = 0;
         while (named.find()) {
             rules++;
@@ -136,8 +137,7 @@ class ReadmeTest {
                 ModuloRule.NATIVE,
                 "`modulo`");
         String line = text().replace('\n', ' ');
-        String exceptions =
-                line.substring(line.indexOf("Three placements do not"), line.indexOf("A planner may move"));
+        String exceptions = line.substring(line.indexOf("Three placements do not"), line.indexOf("A planner may move"));
         List<Node> nodes =
                 IntStream.range(0, 12).mapToObj(i -> Node.of("n" + i)).toList();
         names.forEach((rule, name) -> {
@@ -328,8 +328,13 @@ class ReadmeTest {
         for (String command : commands) {
             String words = command.replace("./clockwise ", "").replace("--html ", "--json --html " + folder + "/");
             JsonNode plan = CommandRun.of(words.split(" ", -1)).json();
-            assertThat(text(README)).contains(String.format(Locale.ROOT, "| `%s` | %.1f %% | %.2f |",
-                    command.replaceAll(".*--add e | --html.*", ""), 100 * plan.at("/moved/share").asDouble(), plan.at("/after/maxOverMean").asDouble()));
+            assertThat(text(README))
+                    .contains(String.format(
+                            Locale.ROOT,
+                            "| `%s` | %.1f %% | %.2f |",
+                            command.replaceAll(".*--add e | --html.*", ""),
+                            100 * plan.at("/moved/share").asDouble(),
+                            plan.at("/after/maxOverMean").asDouble()));
         }
     }
 
@@ -338,8 +343,11 @@ class ReadmeTest {
         Path root = ExampleFiles.root();
         List<Path> targets = new ArrayList<>();
         try (Stream<Path> files = Stream.concat(Files.list(root), Files.walk(root.resolve("docs")))) {
-            for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
-                LINK.matcher(Files.readString(page)).results().forEach(link -> targets.add(page.resolveSibling(link.group(1))));
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                LINK.matcher(Files.readString(page))
+                        .results()
+                        .forEach(link -> targets.add(page.resolveSibling(link.group(1))));
             }
         }
         assertThat(targets).hasSizeGreaterThan(50).filteredOn(Files::notExists).isEmpty();
@@ -347,10 +355,10 @@ class ReadmeTest {
 
     private static List<String> blocks(String language) throws IOException {
         List<String> all = new ArrayList<>();
-for (String page : GUIDE) {
-all.addAll(blocks(page, language));
-}
-return all;
+        for (String page : GUIDE) {
+            all.addAll(blocks(page, language));
+        }
+        return all;
     }
 
     /** The blocks of a language, those in lists with their indent. */
@@ -367,10 +375,10 @@ return all;
 
     private static String text() throws IOException {
         StringBuilder all = new StringBuilder();
-for (String page : GUIDE) {
-all.append(text(page));
-}
-return all.toString();
+        for (String page : GUIDE) {
+            all.append(text(page));
+        }
+        return all.toString();
     }
 
     private static String text(String page) throws IOException {

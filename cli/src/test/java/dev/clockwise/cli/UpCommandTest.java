@@ -385,7 +385,8 @@ class UpCommandTest {
             twemproxy | p: { servers: ["127.0.0.1:1:1"], redis: true, redis_db: 3 } | move the keys to database 0
             """)
     void anImportedPoolThatCannotBeServedIsRefused(String format, String text, String reason) throws IOException {
-        CommandRun imported = CommandRun.withInput(text.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", format);
+        CommandRun imported =
+                CommandRun.withInput(text.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", format);
         Path file = Files.writeString(folder.resolve("t.yaml"), imported.text());
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CommandRun run = CommandRun.of("up", "-t", file.toString(), "--port", String.valueOf(taken.getLocalPort()));

@@ -266,8 +266,10 @@ class UpDocumentTest {
         topology(1);
         Path file = folder.resolve("topology.yaml");
         Files.writeString(file, Files.readString(file) + "replicas: 2\n");
-        assertThat(port(start(document(0, "1s")).inputReader(StandardCharsets.UTF_8))).isPositive();
-        assertThat(Files.readString(folder.resolve("errors.txt"))).contains("cluster cache has replicas: 2", "keeps no copies");
+        assertThat(port(start(document(0, "1s")).inputReader(StandardCharsets.UTF_8)))
+                .isPositive();
+        assertThat(Files.readString(folder.resolve("errors.txt")))
+                .contains("cluster cache has replicas: 2", "keeps no copies");
     }
 
     @Test

@@ -92,7 +92,21 @@ public final class HashFunction {
 
     /** The constants of this class. */
     public static List<HashFunction> standard() {
-        return List.of(XXH3_64, XXH64, XXH32, MURMUR3_32, MURMUR3_128, CRC16, CRC32, FNV1_32, FNV1A_32, FNV1_64, FNV1A_64, MD5, SHA1, SHA256);
+        return List.of(
+                XXH3_64,
+                XXH64,
+                XXH32,
+                MURMUR3_32,
+                MURMUR3_128,
+                CRC16,
+                CRC32,
+                FNV1_32,
+                FNV1A_32,
+                FNV1_64,
+                FNV1A_64,
+                MD5,
+                SHA1,
+                SHA256);
     }
 
     /** The length of a digest, in bytes. */

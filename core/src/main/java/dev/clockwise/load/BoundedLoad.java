@@ -172,10 +172,12 @@ public final class BoundedLoad {
         Map<String, LoadCounter> gone = new HashMap<>(current.counters());
         gone.values().removeIf(LoadCounter::isRetired);
         Map<String, LoadCounter> counters = new HashMap<>();
-        BigDecimal weights = next.topology().nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+        BigDecimal weights =
+                next.topology().nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         for (Node node : next.topology().nodes()) {
             LoadCounter known = gone.remove(node.id());
-            counters.put(node.id(), LoadCounter.of(node, factor, weights, known == null ? new AtomicLong() : known.held()));
+            counters.put(
+                    node.id(), LoadCounter.of(node, factor, weights, known == null ? new AtomicLong() : known.held()));
         }
         gone.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, counter.held())));
         current = new Snapshot(next, counters);
@@ -230,7 +232,8 @@ public final class BoundedLoad {
         long counted = total();
         return now.counters().values().stream()
                 .map(counter -> new NodeLoad(counter.node(), counter.load(), counter.capacity(counted)))
-                .filter(each -> each.load() > 0 || now.placement().topology().node(each.node().id()).isPresent())
+                .filter(each -> each.load() > 0
+                        || now.placement().topology().node(each.node().id()).isPresent())
                 .sorted(Comparator.comparing(each -> each.node().id(), Node.ID_ORDER))
                 .toList();
     }

@@ -20,7 +20,9 @@ record LoadCounter(Node node, long part, AtomicLong held) {
 
     static LoadCounter of(Node node, BigDecimal factor, BigDecimal weights, AtomicLong held) {
         BigDecimal scaled = factor.multiply(node.weight()).multiply(BigDecimal.valueOf(1L << BITS));
-        long part = node.isActive() ? Math.max(1, scaled.divide(weights, 0, RoundingMode.DOWN).longValueExact()) : 0;
+        long part = node.isActive()
+                ? Math.max(1, scaled.divide(weights, 0, RoundingMode.DOWN).longValueExact())
+                : 0;
         return new LoadCounter(node, part, held);
     }
 

@@ -4,14 +4,14 @@ import dev.clockwise.Arc;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
-import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.Arcs;
+import dev.clockwise.placement.Partition;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.RandomAccess;
 
 /**
- * The arcs of a movement, as long as their pairs of owners allow; the one that wraps comes last. Kept in arrays 
+ * The arcs of a movement, as long as their pairs of owners allow; the one that wraps comes last. Kept in arrays
  * (44 bytes an arc) and shown as {@link Arc} objects made on demand. Immutable once built; safe for any
  * thread.
  */
@@ -82,7 +82,9 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
 
     /** The node of a number; {@link Node#NONE} for the number after the last. */
     static Node node(Partition partition, int number) {
-        return number == partition.nodes().size() ? Node.NONE : partition.nodes().get(number);
+        return number == partition.nodes().size()
+                ? Node.NONE
+                : partition.nodes().get(number);
     }
 
     private Space space() {
@@ -106,10 +108,6 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
         }
         int run = index + runs - size;
         Position to = wraps() && run == runs - 1 ? end(0) : end(run);
-        return new Arc(
-                start(run),
-                to,
-                node(before, ownersBefore[run]),
-                node(after, ownersAfter[run]));
+        return new Arc(start(run), to, node(before, ownersBefore[run]), node(after, ownersAfter[run]));
     }
 }

@@ -6,9 +6,9 @@ import dev.clockwise.CopyMovement.NodeCopies;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.KeyMeasure.Tally;
-import dev.clockwise.placement.Arcs;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,11 +36,11 @@ public final class CopySweep {
         Arcs was = (Arcs) before.ownership();
         Arcs is = (Arcs) after.ownership();
         CopySweep sweep = new CopySweep(after);
-        ArcSweep.forEach(was, is, (cellBefore, cellAfter, from, to) -> sweep.add(new CopyArc(
-                from,
-                to,
-                was.owners(cellBefore, copies),
-                is.owners(cellAfter, copies))));
+        ArcSweep.forEach(
+                was,
+                is,
+                (cellBefore, cellAfter, from, to) ->
+                        sweep.add(new CopyArc(from, to, was.owners(cellBefore, copies), is.owners(cellAfter, copies))));
         List<NodeCopies> nodes = sweep.sums.values().stream()
                 .sorted(Comparator.comparing(sum -> sum.node.id(), Node.ID_ORDER))
                 .map(sum -> new NodeCopies(sum.node, sum.created.share(), sum.kept.share(), sum.dropped.share()))
@@ -70,12 +70,16 @@ public final class CopySweep {
     private static boolean continues(CopyArc last, CopyArc arc) {
         return last.before().equals(arc.before())
                 && last.after().equals(arc.after())
-                && last.to().toBigInteger().add(BigInteger.ONE).equals(arc.from().toBigInteger());
+                && last.to()
+                        .toBigInteger()
+                        .add(BigInteger.ONE)
+                        .equals(arc.from().toBigInteger());
     }
 
     private Sum sum(Node node) {
         return sums.computeIfAbsent(
-                node.id(), id -> new Sum(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
+                node.id(),
+                id -> new Sum(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
     }
 
     private static void count(CopyArc arc, Tally tally) {

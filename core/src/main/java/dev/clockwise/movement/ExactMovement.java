@@ -5,8 +5,8 @@ import dev.clockwise.Flow;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
-import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Arcs;
+import dev.clockwise.placement.KeyMeasure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,9 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
 
     /** The share that moves between two partitions of one key hash; empty if their period is too long. */
     public static Optional<Share> moved(Placement before, Placement after) {
-        return Optional.of(new PeriodWalk(before, after)).filter(PeriodWalk::isShort).map(PeriodWalk::moved);
+        return Optional.of(new PeriodWalk(before, after))
+                .filter(PeriodWalk::isShort)
+                .map(PeriodWalk::moved);
     }
 
     /** The movement between two placements for which {@code Movement.isExact} holds. */
@@ -50,8 +52,8 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
                     .add(start, end);
         }
         List<Flow> flows = new ArrayList<>();
-        tallies.forEach((pair, tally) -> flows.add(
-                new Flow(ArcList.node(before, (int) (pair / width)), ArcList.node(after, (int) (pair % width)), tally.share())));
+        tallies.forEach((pair, tally) -> flows.add(new Flow(
+                ArcList.node(before, (int) (pair / width)), ArcList.node(after, (int) (pair % width)), tally.share())));
         return new ExactMovement(flows, arcs);
     }
 }

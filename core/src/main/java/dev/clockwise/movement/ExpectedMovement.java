@@ -30,8 +30,10 @@ public final class ExpectedMovement {
         BigInteger n = pieces(before);
         BigInteger m = pieces(after);
         boolean twoModuli = before.ownership() instanceof Residues && after.ownership() instanceof Residues;
-        BigInteger reached = before.keyHash().space().size().min(before.keyHash().range());
-        return (!twoModuli || n.gcd(m).equals(BigInteger.ONE)) && n.multiply(m).shiftLeft(10).compareTo(reached) <= 0;
+        BigInteger reached =
+                before.keyHash().space().size().min(before.keyHash().range());
+        return (!twoModuli || n.gcd(m).equals(BigInteger.ONE))
+                && n.multiply(m).shiftLeft(10).compareTo(reached) <= 0;
     }
 
     /** How many remainders or arcs a partition has. */
@@ -49,7 +51,8 @@ public final class ExpectedMovement {
         if (apart) {
             return independent(before, after);
         }
-        if (before.ownership() instanceof RendezvousOwnership from && after.ownership() instanceof RendezvousOwnership to) {
+        if (before.ownership() instanceof RendezvousOwnership from
+                && after.ownership() instanceof RendezvousOwnership to) {
             return new RendezvousFlows(from, to).flows();
         }
         if (before.ownership() instanceof RankedOwnership from && after.ownership() instanceof RankedOwnership to) {

@@ -37,7 +37,9 @@ final class PeriodWalk {
 
     /** Arcs do not repeat, so their period is the whole space. */
     private static BigInteger period(Partition side) {
-        return side instanceof Residues residues ? BigInteger.valueOf(residues.modulus()) : side.space().size();
+        return side instanceof Residues residues
+                ? BigInteger.valueOf(residues.modulus())
+                : side.space().size();
     }
 
     /** Whether the period is short enough to walk. */
@@ -51,13 +53,20 @@ final class PeriodWalk {
         Share[] shares = shares((before.nodes().size() + 1) * width, (from, to) -> from * width + to);
         return IntStream.range(0, shares.length)
                 .filter(pair -> !shares[pair].isZero())
-                .mapToObj(pair -> new Flow(ArcList.node(before, pair / width), ArcList.node(after, pair % width), shares[pair]))
+                .mapToObj(pair ->
+                        new Flow(ArcList.node(before, pair / width), ArcList.node(after, pair % width), shares[pair]))
                 .toList();
     }
 
     /** The share of keys that change their owner. Needs no memory for each pair of nodes. */
     Share moved() {
-        return shares(2, (from, to) -> ArcList.node(before, from).id().equals(ArcList.node(after, to).id()) ? 0 : 1)[1];
+        return shares(
+                2,
+                (from, to) -> ArcList.node(before, from)
+                                .id()
+                                .equals(ArcList.node(after, to).id())
+                        ? 0
+                        : 1)[1];
     }
 
     /** Sorts positions into groups by the numbers of their two owners, and gives the share of each group. */

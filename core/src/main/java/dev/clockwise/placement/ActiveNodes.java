@@ -61,7 +61,9 @@ final class ActiveNodes {
     int[] numbers(List<Node> some) {
         Map<String, Integer> numbers = new HashMap<>();
         active().forEach(node -> numbers.put(node.id(), numbers.size()));
-        return some.stream().mapToInt(node -> numbers.getOrDefault(node.id(), 0)).toArray();
+        return some.stream()
+                .mapToInt(node -> numbers.getOrDefault(node.id(), 0))
+                .toArray();
     }
 
     /** The preference list of so many copies that a walk gives; see {@link #choose}. */
@@ -126,7 +128,8 @@ final class ActiveNodes {
         return taken;
     }
 
-    private int takeRank(int rank, NodeOrder walk, int cell, int steps, Node[] into, int before, int size, SeenNodes met) {
+    private int takeRank(
+            int rank, NodeOrder walk, int cell, int steps, Node[] into, int before, int size, SeenNodes met) {
         int wanted = 0;
         for (int zoneSize : zoneSizes) {
             wanted += zoneSize >= rank ? 1 : 0;

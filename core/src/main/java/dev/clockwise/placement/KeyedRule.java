@@ -45,8 +45,8 @@ public record KeyedRule(PositionHash scoreHash, Ranking ranking) implements Plac
 
     @Override
     public Placement place(Topology topology) {
-        RankedOwnership expected =
-                new RankedOwnership(scoreHash.space(), new ActiveNodes(topology), Listing.active(topology), ranking, true);
+        RankedOwnership expected = new RankedOwnership(
+                scoreHash.space(), new ActiveNodes(topology), Listing.active(topology), ranking, true);
         return new KeyedPlacement(topology, scoreHash, expected, footprint(topology));
     }
 

@@ -31,14 +31,16 @@ record LabelledPoints(PositionHash hash, int perLabel, LabelTemplate label, int 
 
     LabelledPoints {
         RingRule.requireCount("points", points);
-        int room = (hash.function().digestBytes() - hash.cut().offset()) / hash.cut().bytes();
+        int room = (hash.function().digestBytes() - hash.cut().offset())
+                / hash.cut().bytes();
         if (perLabel < 1 || perLabel > room) {
             throw new IllegalArgumentException("pointsPerLabel must be from 1 to " + room + ", as many cuts of "
                     + hash.cut().bytes() + " bytes as a digest of " + hash.function() + " has (was " + perLabel + ")");
         }
         if (!label.isNumbered() && points > perLabel) {
-            throw new IllegalArgumentException("points must be at most pointsPerLabel (" + perLabel
-                    + ") where the label \"" + label + "\" has no {i}, or a node's points coincide (was " + points + ")");
+            throw new IllegalArgumentException(
+                    "points must be at most pointsPerLabel (" + perLabel + ") where the label \"" + label
+                            + "\" has no {i}, or a node's points coincide (was " + points + ")");
         }
     }
 

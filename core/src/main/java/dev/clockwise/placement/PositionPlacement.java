@@ -33,7 +33,12 @@ final class PositionPlacement implements Placement {
     }
 
     private PositionPlacement(
-            Topology topology, PositionHash keyHash, Ownership ownership, Footprint footprint, Walk walk, @Nullable KeptLists lists) {
+            Topology topology,
+            PositionHash keyHash,
+            Ownership ownership,
+            Footprint footprint,
+            Walk walk,
+            @Nullable KeptLists lists) {
         this.topology = topology;
         this.keyHash = keyHash;
         this.ownership = ownership;
@@ -111,7 +116,8 @@ final class PositionPlacement implements Placement {
         if (partition == null) {
             return Placement.super.ownersAt(position, into);
         }
-        return listOf(partition, partition.cellAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus)), into);
+        return listOf(
+                partition, partition.cellAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus)), into);
     }
 
     private int listOf(Partition cells, int cell, Node[] into) {
@@ -122,7 +128,8 @@ final class PositionPlacement implements Placement {
     public Placement withLists(int copies) {
         return partition == null
                 ? Placement.super.withLists(copies)
-                : new PositionPlacement(topology, keyHash, ownership, footprint, walk, new KeptLists(partition, copies));
+                : new PositionPlacement(
+                        topology, keyHash, ownership, footprint, walk, new KeptLists(partition, copies));
     }
 
     @Override

@@ -87,7 +87,8 @@ public final class RankedOwnership implements ExpectedOwnership {
     /** The ranking, for an explanation. */
     Stream<Walk.Place> places(long position, byte[] key) {
         int[] ranked = rank(position, key, 0, key.length, members.count());
-        return IntStream.range(0, ranked.length).mapToObj(i -> new Walk.Place(members.node(ranked[i]), "rank " + (i + 1)));
+        return IntStream.range(0, ranked.length)
+                .mapToObj(i -> new Walk.Place(members.node(ranked[i]), "rank " + (i + 1)));
     }
 
     /** The owner of the key that is a range of bytes, where the whole key decides. */

@@ -47,8 +47,10 @@ public record RankedRule(PositionHash keyHash, Ranking ranking) implements Place
     @Override
     public Placement place(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
-        RankedOwnership expected = new RankedOwnership(keyHash.space(), members, Listing.active(topology), ranking, false);
-        Walk walk = new Walk("the node that ranks first for it", position -> expected.places(position.low(), new byte[0]));
+        RankedOwnership expected =
+                new RankedOwnership(keyHash.space(), members, Listing.active(topology), ranking, false);
+        Walk walk =
+                new Walk("the node that ranks first for it", position -> expected.places(position.low(), new byte[0]));
         return new PositionPlacement(topology, keyHash, expected, footprint(topology), walk);
     }
 

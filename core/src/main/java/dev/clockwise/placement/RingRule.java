@@ -177,8 +177,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
 
     /** Whether this is the native ring, whatever its number of points. */
     public boolean isNative() {
-        return hasLabels()
-                && canonical().equals(ofPoints(points()).canonical());
+        return hasLabels() && canonical().equals(ofPoints(points()).canonical());
     }
 
     /** Whether this is {@link #TOKENS}, whatever its greatest number of points. */

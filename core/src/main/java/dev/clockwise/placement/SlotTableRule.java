@@ -147,14 +147,20 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
             Node node = members.node(number);
             List<Position> points = node.points();
             if (!points.isEmpty() && !keyHash.space().contains(points.get(points.size() - 1))) {
-                throw refusal(node, "slots of node " + node.quotedId() + " must be below " + slots() + " (was "
-                        + points.get(points.size() - 1).toBigInteger() + "): take it from the node, or choose a larger table");
+                throw refusal(
+                        node,
+                        "slots of node " + node.quotedId() + " must be below " + slots() + " (was "
+                                + points.get(points.size() - 1).toBigInteger()
+                                + "): take it from the node, or choose a larger table");
             }
             for (Position point : points) {
                 int slot = (int) point.low();
                 if (claims[slot] != NOBODY) {
-                    throw refusal(node, "slot " + slot + " must belong to one node (was claimed by "
-                            + members.node(claims[slot]).quotedId() + " and " + node.quotedId() + "): take it from one of them");
+                    throw refusal(
+                            node,
+                            "slot " + slot + " must belong to one node (was claimed by "
+                                    + members.node(claims[slot]).quotedId() + " and " + node.quotedId()
+                                    + "): take it from one of them");
                 }
                 claims[slot] = (char) number;
             }

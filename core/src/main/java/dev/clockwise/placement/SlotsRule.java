@@ -106,7 +106,9 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
     public List<String> canonical() {
         String hash = "key-hash=" + keyHash;
         String slots = "bits=" + bits;
-        return capacity.isEmpty() ? List.of(hash, slots) : List.of(hash, slots, "capacity=" + capacity.get().toPlainString());
+        return capacity.isEmpty()
+                ? List.of(hash, slots)
+                : List.of(hash, slots, "capacity=" + capacity.get().toPlainString());
     }
 
     @Override

@@ -51,7 +51,11 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
                 default -> Verdict.COPY;
             };
             steps.add(new Step(
-                    place.position, place.node, place.name, seen.add(place.node) ? verdict : Verdict.SAME_NODE, place.beaten));
+                    place.position,
+                    place.node,
+                    place.name,
+                    seen.add(place.node) ? verdict : Verdict.SAME_NODE,
+                    place.beaten));
         }
         return steps;
     }
@@ -60,7 +64,8 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
     static Walk ofRing(RingRule rule, Topology topology, ActiveNodes members) {
         return new Walk(rule.boundary().words(), position -> {
             RingPoints points = new RingPoints(rule, topology, members);
-            int[] ranks = points.count() == 0 ? new int[0] : ranksFrom(position, new ArcCompiler(rule, points), members);
+            int[] ranks =
+                    points.count() == 0 ? new int[0] : ranksFrom(position, new ArcCompiler(rule, points), members);
             Stream<Place> places = IntStream.of(ranks).mapToObj(rank -> {
                 boolean wins = rank == 0 || !points.position(rank - 1).equals(points.position(rank));
                 List<String> beaten = IntStream.range(rank + 1, wins ? points.endOfTie(rank) : rank)
@@ -95,7 +100,8 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
             }
             long first = position.remainder(entries);
             Stream<Place> places = IntStream.range(0, steps)
-                    .mapToObj(step -> new Place(members.node(table.numberAt(cell, step)), "entry " + (first + step) % entries));
+                    .mapToObj(step ->
+                            new Place(members.node(table.numberAt(cell, step)), "entry " + (first + step) % entries));
             return Stream.concat(places, others(members, met.stream(), "without an entry"));
         });
     }
@@ -108,10 +114,14 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
     }
 
     static Walk ofModulo(Residues runs) {
-        return new Walk("the node of its residue modulo " + runs.modulus(), position -> IntStream.range(0, runs.cells())
-                .mapToObj(step -> new Place(
-                        runs.nodes().get(runs.numberAt(runs.cellAt(position), step)),
-                        step == 0 ? "residue " + position.remainder(runs.modulus()) : "next in the order of ids")));
+        return new Walk(
+                "the node of its residue modulo " + runs.modulus(),
+                position -> IntStream.range(0, runs.cells())
+                        .mapToObj(step -> new Place(
+                                runs.nodes().get(runs.numberAt(runs.cellAt(position), step)),
+                                step == 0
+                                        ? "residue " + position.remainder(runs.modulus())
+                                        : "next in the order of ids")));
     }
 
     /** The owner of the slot, then the ranking. {@code reason} tells why the owner may not rank first. */
@@ -131,8 +141,14 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
     static Stream<Place> draws(ActiveNodes members, long number, String prefix) {
         Scores scores = new Scores(members);
         Scores.RankOrder ranking = scores.ranking(number);
-        return IntStream.range(0, members.count()).mapToObj(rank -> new Place(
-                members.node(ranking.at(rank)),
-                String.format(Locale.ROOT, "%srank %d, draw 0x%016x", prefix, rank + 1, scores.draw(number, ranking.at(rank)))));
+        return IntStream.range(0, members.count())
+                .mapToObj(rank -> new Place(
+                        members.node(ranking.at(rank)),
+                        String.format(
+                                Locale.ROOT,
+                                "%srank %d, draw 0x%016x",
+                                prefix,
+                                rank + 1,
+                                scores.draw(number, ranking.at(rank)))));
     }
 }

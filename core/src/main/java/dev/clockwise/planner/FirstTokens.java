@@ -35,17 +35,23 @@ final class FirstTokens {
         }
         BigInteger weights = Holding.sum(nodes, Holding::weight);
         List<BigInteger> shares = new ArrayList<>();
-        nodes.forEach(node -> shares.add(Holding.weight(node).multiply(space).divide(weights).max(BigInteger.ONE)));
-        BigInteger usual = space.subtract(BigInteger.ONE).divide(BigInteger.valueOf(tokens)).max(BigInteger.ONE);
+        nodes.forEach(node ->
+                shares.add(Holding.weight(node).multiply(space).divide(weights).max(BigInteger.ONE)));
+        BigInteger usual = space.subtract(BigInteger.ONE)
+                .divide(BigInteger.valueOf(tokens))
+                .max(BigInteger.ONE);
         int[] count = shares.stream()
-                .mapToInt(share -> Math.max(1, share.add(usual.shiftRight(1)).divide(usual).intValueExact()))
+                .mapToInt(share ->
+                        Math.max(1, share.add(usual.shiftRight(1)).divide(usual).intValueExact()))
                 .toArray();
         BigInteger largest = Collections.max(shares); // takes what rounding left over
         shares.set(shares.indexOf(largest), largest.add(space).subtract(Holding.sum(shares, share -> share)));
         BigInteger end = BigInteger.ZERO;
         for (Mark mark : order(nodes, count)) {
             long parts = count[mark.node];
-            BigInteger length = shares.get(mark.node).add(BigInteger.valueOf(parts - 1 - mark.number)).divide(BigInteger.valueOf(parts));
+            BigInteger length = shares.get(mark.node)
+                    .add(BigInteger.valueOf(parts - 1 - mark.number))
+                    .divide(BigInteger.valueOf(parts));
             end = end.add(length);
             ring.add(end, length, nodes.get(mark.node).id());
         }

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 /** The fullest node gives a piece of the ring to the emptiest, until every node is within its bounds. */
 final class GreedyPass {
 
-    private static final Comparator<Holding> EMPTIEST_FIRST = Comparator.comparing(Holding::fullness).thenComparing(Holding::id);
+    private static final Comparator<Holding> EMPTIEST_FIRST =
+            Comparator.comparing(Holding::fullness).thenComparing(Holding::id);
 
     private final RingArcs ring;
     private final Map<String, Holding> holdings = new TreeMap<>();
@@ -84,7 +85,8 @@ final class GreedyPass {
             return;
         }
         OwnedArc arc = ring.ownedBy(giver).descendingSet().stream()
-                .filter(each -> ring.ownerBefore(each).equals(taker) || ring.ownerAfter(each).equals(taker))
+                .filter(each -> ring.ownerBefore(each).equals(taker)
+                        || ring.ownerAfter(each).equals(taker))
                 .findFirst()
                 .orElse(longest);
         hand(arc, length, ring.ownerBefore(arc).equals(taker) ? arc.length().subtract(length) : ZERO, taker);

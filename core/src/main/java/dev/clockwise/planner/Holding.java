@@ -33,7 +33,9 @@ record Holding(String id, BigInteger owned, BigInteger ideal, BigInteger least, 
         List<Holding> oneWay = new ArrayList<>();
         for (Node node : nodes) {
             Holding holding = of(ring, node, weights, tolerance);
-            boolean unchanged = before.node(node.id()).filter(was -> was.scaledWeight() == node.scaledWeight()).isPresent();
+            boolean unchanged = before.node(node.id())
+                    .filter(was -> was.scaledWeight() == node.scaledWeight())
+                    .isPresent();
             free.add(holding);
             oneWay.add(unchanged ? holding.oneWay(grows) : holding);
         }
@@ -51,7 +53,8 @@ record Holding(String id, BigInteger owned, BigInteger ideal, BigInteger least, 
         Share exact = Share.of(weight(node).multiply(ring.space()), weights);
         BigInteger ideal = floor(exact).max(ONE);
         Share low = exact.minusOrZero(exact.times(tolerance));
-        BigInteger least = low.numerator().subtract(ONE).divide(low.denominator()).add(ONE); // rounded up
+        BigInteger least =
+                low.numerator().subtract(ONE).divide(low.denominator()).add(ONE); // rounded up
         BigInteger most = floor(exact.plus(exact.times(tolerance)));
         return new Holding(node.id(), owned, ideal, least.min(ideal), most.max(ideal));
     }

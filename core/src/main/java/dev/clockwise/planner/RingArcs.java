@@ -17,7 +17,8 @@ final class RingArcs {
     /** The {@code length} positions up to and including {@code end}, which is the owner's token. */
     record OwnedArc(BigInteger end, BigInteger length, String owner) {}
 
-    static final Comparator<OwnedArc> SHORTEST_FIRST = Comparator.comparing(OwnedArc::length).thenComparing(OwnedArc::end);
+    static final Comparator<OwnedArc> SHORTEST_FIRST =
+            Comparator.comparing(OwnedArc::length).thenComparing(OwnedArc::end);
 
     private final BigInteger space;
     private final Map<BigInteger, OwnedArc> byStart = new HashMap<>();

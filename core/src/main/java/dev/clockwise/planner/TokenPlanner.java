@@ -5,9 +5,9 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.Boundary;
 import dev.clockwise.placement.RingRule;
-import dev.clockwise.placement.Arcs;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
@@ -53,7 +53,9 @@ public final class TokenPlanner implements Planner {
                     + "): change the rule first; nothing was planned");
         }
         RingArcs ring = ring(Placement.of(before), wanted, rule);
-        List<Node> nodes = wanted.nodes().stream().map(node -> node.withPoints(ring.tokens(node.id()))).toList();
+        List<Node> nodes = wanted.nodes().stream()
+                .map(node -> node.withPoints(ring.tokens(node.id())))
+                .toList();
         return Topology.of(wanted.rule(), nodes).withReplicas(wanted.replicas()).withEpoch(wanted.epoch());
     }
 

@@ -200,9 +200,11 @@ public interface ExactnessContract extends PlacementSubject {
             Movement back = PlacementSubject.movement(change.after(), change.before());
             assertThat(back.moved()).isEqualTo(there.moved());
             assertThat(back.flows())
-                    .extracting(flow -> flow.to().id() + "\n" + flow.from().id() + "\n" + flow.share().toFraction())
+                    .extracting(flow -> flow.to().id() + "\n" + flow.from().id() + "\n"
+                            + flow.share().toFraction())
                     .containsExactlyInAnyOrderElementsOf(there.flows().stream()
-                            .map(flow -> flow.from().id() + "\n" + flow.to().id() + "\n" + flow.share().toFraction())
+                            .map(flow -> flow.from().id() + "\n" + flow.to().id() + "\n"
+                                    + flow.share().toFraction())
                             .toList());
         });
     }

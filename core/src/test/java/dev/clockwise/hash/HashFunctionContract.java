@@ -85,6 +85,8 @@ public abstract class HashFunctionContract {
                 .isNotEmpty()
                 .allSatisfy(function -> assertThatIllegalStateException()
                         .isThrownBy(() -> function.number(new byte[1], 0, 1))
-                        .withMessage("%s gives a digest of %d bytes, not a number: use digest", function, function.digestBytes()));
+                        .withMessage(
+                                "%s gives a digest of %d bytes, not a number: use digest",
+                                function, function.digestBytes()));
     }
 }

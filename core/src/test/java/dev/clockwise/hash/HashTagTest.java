@@ -180,7 +180,8 @@ class HashTagTest {
         HashedPart part = PositionHash.REDIS_CLUSTER.hashedPart(bytes, 0, bytes.length);
         assertThat(new String(bytes, part.offset(), part.length(), StandardCharsets.UTF_8))
                 .isEqualTo(hashed);
-        assertThat(PositionHash.REDIS_CLUSTER.positionAsLong(bytes, 0, bytes.length)).isEqualTo(slot);
+        assertThat(PositionHash.REDIS_CLUSTER.positionAsLong(bytes, 0, bytes.length))
+                .isEqualTo(slot);
         assertThat(PositionHash.REDIS_CLUSTER.position(bytes, 0, bytes.length)).isEqualTo(Position.of(slot));
     }
 

@@ -200,7 +200,8 @@ class PositionHashTest {
                 .isThrownBy(() -> signed.position(BigInteger.valueOf(32_768)))
                 .withMessage("a number of this hash must be from -32768 to 32767 (was 32768)");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> PositionHash.of(HashFunction.CRC16, Space.modulus(100)).withSigned(true))
+                .isThrownBy(() ->
+                        PositionHash.of(HashFunction.CRC16, Space.modulus(100)).withSigned(true))
                 .withMessage("signed positions need a space whose size is a power of two from 2 (was 100)");
     }
 }

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class ArcListTest {
 
-    private static final RingRule RULE =
-            RingRule.TOKENS.withSpace(Space.modulus(100));
+    private static final RingRule RULE = RingRule.TOKENS.withSpace(Space.modulus(100));
 
     private static Node at(String id, long... points) {
         return Node.of(id)
@@ -92,8 +91,8 @@ class ArcListTest {
     /** In a wide space an arc may end where its lower word overflows. */
     @Test
     void endsAtTheBorderOfAWord() {
-        RingRule wide = RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
-                .withGivenPoints();
+        RingRule wide =
+                RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128))).withGivenPoints();
         Placement ring = Placement.of(Topology.of(
                 wide,
                 List.of(

@@ -136,7 +136,8 @@ class ResidueMovementTest {
             Keys.users(50_000).forEach(keys::add);
             Movement movement = Movement.of(maglev, other);
             assertThat(movement.method()).isEqualTo(Method.EXPECTED);
-            assertThat(movement.moved().toDouble() - keys.movement().moved().toDouble()).isBetween(-0.007, 0.007);
+            assertThat(movement.moved().toDouble() - keys.movement().moved().toDouble())
+                    .isBetween(-0.007, 0.007);
         }
     }
 }

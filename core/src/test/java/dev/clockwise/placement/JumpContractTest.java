@@ -31,7 +31,8 @@ class JumpContractTest extends PlacementContract {
         Placement after = before.with(before.topology().nodes().get(1).withWeight(3));
         assertThat(Movement.of(before, after).flows()).isEmpty();
         for (long position = 0; position < 200; position++) {
-            assertThat(after.ownerAt(position).id()).isEqualTo(before.ownerAt(position).id());
+            assertThat(after.ownerAt(position).id())
+                    .isEqualTo(before.ownerAt(position).id());
         }
     }
 }

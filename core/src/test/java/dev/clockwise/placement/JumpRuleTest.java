@@ -19,9 +19,11 @@ class JumpRuleTest {
 
     /** From eleven nodes on, the order of the list is not the order of the ids. */
     static Placement jump(int nodes) {
-        return Placement.of(Topology.of(JumpRule.NATIVE, IntStream.range(0, nodes)
-                .mapToObj(i -> Node.of("s" + i).withAttribute(Listing.ORDER, Integer.toString(i)))
-                .toList()));
+        return Placement.of(Topology.of(
+                JumpRule.NATIVE,
+                IntStream.range(0, nodes)
+                        .mapToObj(i -> Node.of("s" + i).withAttribute(Listing.ORDER, Integer.toString(i)))
+                        .toList()));
     }
 
     @Test

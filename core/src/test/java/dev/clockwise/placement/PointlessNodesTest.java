@@ -50,9 +50,6 @@ class PointlessNodesTest {
     }
 
     private static RingRule rule(Boundary boundary) {
-        return RingRule.NATIVE
-                .withPoints(10)
-                .withCount(WeightCount.FLOOR)
-                .withBoundary(boundary);
+        return RingRule.NATIVE.withPoints(10).withCount(WeightCount.FLOOR).withBoundary(boundary);
     }
 }

@@ -55,8 +55,7 @@ class RingRuleTest {
                         "key-hash=xxh3_64[0:8:big] mod 2^64", "points=given", "boundary=at-or-after", "tie=lowest-id");
         assertThat(RingRule.TOKENS.isNative()).isFalse();
         assertThat(RingRule.NATIVE.isTokens()).isFalse();
-        RingRule capped =
-                RingRule.NATIVE.withPoints(161).withGivenPoints().withMaxPoints(10);
+        RingRule capped = RingRule.NATIVE.withPoints(161).withGivenPoints().withMaxPoints(10);
         assertThat(capped.isTokens()).isTrue();
         assertThat(capped.canonical()).isEqualTo(RingRule.TOKENS.canonical());
         assertThat(capped).isNotEqualTo(RingRule.TOKENS);
@@ -66,9 +65,9 @@ class RingRuleTest {
     void anyOtherRingOfGivenPointsIsNoTokens() {
         assertThat(List.of(
                         RingRule.TOKENS.withSpace(Space.bits(63)),
-                        RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)).withGivenPoints(),
-                        RingRule.TOKENS
-                                .withBoundary(Boundary.STRICTLY_AFTER),
+                        RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64))
+                                .withGivenPoints(),
+                        RingRule.TOKENS.withBoundary(Boundary.STRICTLY_AFTER),
                         RingRule.TOKENS.withTie(Tie.HIGHEST_ID)))
                 .allSatisfy(rule -> {
                     assertThat(rule.isTokens()).isFalse();
@@ -92,12 +91,8 @@ class RingRuleTest {
                 .isTrue();
         assertThat(List.of(
                         RingRule.NATIVE.withBoundary(Boundary.AT_OR_BEFORE),
-                        RingRule.TOKENS
-                                .withBoundary(Boundary.AT_OR_BEFORE)
-                                .withSpace(Space.bits(63)),
-                        RingRule.TOKENS
-                                .withBoundary(Boundary.AT_OR_BEFORE)
-                                .withTie(Tie.HIGHEST_ID)))
+                        RingRule.TOKENS.withBoundary(Boundary.AT_OR_BEFORE).withSpace(Space.bits(63)),
+                        RingRule.TOKENS.withBoundary(Boundary.AT_OR_BEFORE).withTie(Tie.HIGHEST_ID)))
                 .allSatisfy(rule -> {
                     assertThat(rule.isRange()).isFalse();
                     assertThat(rule.type()).isEqualTo("custom-ring");
@@ -109,9 +104,7 @@ class RingRuleTest {
      */
     @Test
     void aRangeIsSlicedFromEachStartOn() {
-        RingRule rule = RingRule.TOKENS
-                .withSpace(Space.modulus(100))
-                .withBoundary(Boundary.AT_OR_BEFORE);
+        RingRule rule = RingRule.TOKENS.withSpace(Space.modulus(100)).withBoundary(Boundary.AT_OR_BEFORE);
         Placement slices = Placement.of(Topology.of(
                 rule,
                 List.of(
@@ -142,7 +135,8 @@ class RingRuleTest {
         return Stream.of(
                 RingRule.NATIVE.withSpace(Space.bits(63)),
                 RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)),
-                RingRule.of(PositionHash.of(HashFunction.XXH3_64, DigestCut.first(8).littleEndian(), Space.BITS_64)),
+                RingRule.of(
+                        PositionHash.of(HashFunction.XXH3_64, DigestCut.first(8).littleEndian(), Space.BITS_64)),
                 RingRule.NATIVE.withKeyHash(PositionHash.of(HashFunction.XXH64, DigestCut.first(8), Space.BITS_64)),
                 RingRule.of(PositionHash.of(HashFunction.XXH3_64, DigestCut.first(4), Space.BITS_64)),
                 RingRule.of(PositionHash.of(HashFunction.XXH3_64, DigestCut.first(4), Space.BITS_64))
@@ -189,7 +183,8 @@ class RingRuleTest {
 
     @Test
     void optionsAreReadBack() {
-        RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+        RingRule rule = RingRule.of(
+                        PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
                 .withKeyHash(PositionHash.of(HashFunction.FNV1A_32, DigestCut.first(4), Space.bits(32)))
                 .withTag(HashTag.BRACES)
                 .withLabel("{id}-{i}")
@@ -218,8 +213,7 @@ class RingRuleTest {
     /** Labels are not used where points are given, so they make no difference there. */
     @Test
     void givenPointsKnowNoLabels() {
-        assertThat(RingRule.NATIVE.withLabel("{id}/{i}").withGivenPoints())
-                .isEqualTo(RingRule.TOKENS);
+        assertThat(RingRule.NATIVE.withLabel("{id}/{i}").withGivenPoints()).isEqualTo(RingRule.TOKENS);
         assertThat(RingRule.NATIVE.withGivenPoints().withPoints(7).hasGivenPoints())
                 .isFalse();
     }
@@ -253,9 +247,8 @@ class RingRuleTest {
             for (int i = 0; i < nodes.length; i++) {
                 nodes[i] = Node.of("n" + i).withWeight(1_000_000_000);
             }
-            RingRule rule = RingRule.NATIVE
-                    .withPoints(RingRule.LARGEST_MAX_POINTS)
-                    .withMaxPoints(RingRule.LARGEST_MAX_POINTS);
+            RingRule rule =
+                    RingRule.NATIVE.withPoints(RingRule.LARGEST_MAX_POINTS).withMaxPoints(RingRule.LARGEST_MAX_POINTS);
             assertRefused(
                     Topology.of(rule, List.of(nodes)),
                     "a ring has at most 268435456 points (10737418240000000000 were asked for, about"
@@ -278,8 +271,7 @@ class RingRuleTest {
             Topology topology = Topology.of(
                     rule, List.of(Node.of("a"), Node.of("b"), Node.of("c").withWeight(0)));
             assertThat(Placement.of(topology).footprint())
-                    .isEqualTo(new Footprint(
-                            8, array(9 * 8) + array(9 * 4) + array(42 * 4) + array(2 * 4)));
+                    .isEqualTo(new Footprint(8, array(9 * 8) + array(9 * 4) + array(42 * 4) + array(2 * 4)));
         }
 
         @Test
@@ -310,8 +302,7 @@ class RingRuleTest {
 
     @Nested
     class GivenPoints {
-        private final RingRule rule =
-                RingRule.TOKENS.withSpace(Space.modulus(100));
+        private final RingRule rule = RingRule.TOKENS.withSpace(Space.modulus(100));
 
         @Test
         void mustBeThere() {
@@ -353,12 +344,15 @@ class RingRuleTest {
     void refusals() {
         assertRefused(() -> RingRule.NATIVE.withPoints(0), "points must be from 1 to 268435456 (was 0)");
         assertRefused(() -> RingRule.NATIVE.withMaxPoints(0), "maxPoints must be from 1 to 268435456 (was 0)");
-        assertRefused(() -> RingRule.NATIVE.withMaxPoints((1 << 28) + 1), "maxPoints must be from 1 to 268435456 (was 268435457)");
+        assertRefused(
+                () -> RingRule.NATIVE.withMaxPoints((1 << 28) + 1),
+                "maxPoints must be from 1 to 268435456 (was 268435457)");
         assertRefused(
                 () -> RingRule.NATIVE.withPointsPerLabel(2),
                 "pointsPerLabel must be from 1 to 1, as many cuts of 8 bytes as a digest of xxh3_64 has (was 2)");
         assertRefused(
-                () -> RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(3), Space.BITS_64)).withPointsPerLabel(6),
+                () -> RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(3), Space.BITS_64))
+                        .withPointsPerLabel(6),
                 "pointsPerLabel must be from 1 to 5, as many cuts of 3 bytes as a digest of md5 has (was 6)");
         assertRefused(
                 () -> RingRule.NATIVE.withLabel("{id}"),

@@ -106,7 +106,8 @@ public enum SampleRing {
     GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
-                    .withKeyHash(PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000))),
+                    .withKeyHash(PositionHash.of(
+                            HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000))),
             new Sketch(
                     BigInteger.valueOf(1_000),
                     new Cut(Digests::sha256, 28, 4, false),
@@ -165,7 +166,8 @@ public enum SampleRing {
     DOWN_GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
-                    .withKeyHash(PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000)))
+                    .withKeyHash(
+                            PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000)))
                     .withBoundary(Boundary.AT_OR_BEFORE),
             new Sketch(
                     BigInteger.valueOf(1_000),
@@ -214,7 +216,8 @@ public enum SampleRing {
     NEAREST_GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
-                    .withKeyHash(PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000)))
+                    .withKeyHash(
+                            PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000)))
                     .withBoundary(Boundary.NEAREST),
             given(Neighbour.NEAREST)),
     /** The nearest point in two machine words. */
@@ -237,7 +240,8 @@ public enum SampleRing {
     NO_WRAP_GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
-                    .withKeyHash(PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000)))
+                    .withKeyHash(
+                            PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000)))
                     .withBoundary(Boundary.AT_OR_AFTER_OR_LAST),
             given(Neighbour.AT_OR_AFTER_OR_LAST));
 

@@ -238,17 +238,24 @@ class TokenPlannerTest {
         Property.check("changes of an adopted ring", 5, random -> {
             Topology topology = Topology.of(rule, List.of());
             for (int i = 0; i < 12; i++) {
-                topology = topology.plus(Node.of("n" + i).withPoints(random.longs(160, 0, 1L << 32).mapToObj(Position::of).toList()));
+                topology = topology.plus(Node.of("n" + i)
+                        .withPoints(random.longs(160, 0, 1L << 32)
+                                .mapToObj(Position::of)
+                                .toList()));
             }
             for (int i = 0; i < 30; i++) {
                 Topology before = topology;
                 topology = PLANNER.plan(before, changed(before, random, 12, i));
                 Set<String> unchanged = new HashSet<>();
                 for (Node node : topology.nodes()) {
-                    before.node(node.id()).filter(was -> was.scaledWeight() == node.scaledWeight()).ifPresent(was -> unchanged.add(was.id()));
+                    before.node(node.id())
+                            .filter(was -> was.scaledWeight() == node.scaledWeight())
+                            .ifPresent(was -> unchanged.add(was.id()));
                 }
-                assertThat(Movement.between(Placement.of(before), Placement.of(topology)).flows())
-                        .noneMatch(flow -> unchanged.contains(flow.from().id()) && unchanged.contains(flow.to().id()));
+                assertThat(Movement.between(Placement.of(before), Placement.of(topology))
+                                .flows())
+                        .noneMatch(flow -> unchanged.contains(flow.from().id())
+                                && unchanged.contains(flow.to().id()));
             }
         });
     }

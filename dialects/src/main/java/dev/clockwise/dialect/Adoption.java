@@ -141,7 +141,9 @@ public final class Adoption {
         List<Node> nodes = topology.nodes().stream()
                 .map(node -> node.isActive() ? node.withWeight(1) : node)
                 .toList();
-        return Topology.of(new JumpRule(hash), nodes).withReplicas(topology.replicas()).withEpoch(topology.nextEpoch());
+        return Topology.of(new JumpRule(hash), nodes)
+                .withReplicas(topology.replicas())
+                .withEpoch(topology.nextEpoch());
     }
 
     /**

@@ -79,11 +79,8 @@ final class Envoy {
             throw new IllegalArgumentException(
                     "maximumRingSize must be at most " + MAX_RING + " (was " + most + "): lower it");
         }
-        return ring(new EnvoyPoints(
-                        PositionHash.of(points, Space.BITS_64),
-                        LABEL,
-                        values.number("minimumRingSize"),
-                        most));
+        return ring(
+                new EnvoyPoints(PositionHash.of(points, Space.BITS_64), LABEL, values.number("minimumRingSize"), most));
     }
 
     static RingRule ring(EnvoyPoints points) {

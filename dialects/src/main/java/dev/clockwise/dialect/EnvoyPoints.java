@@ -21,8 +21,7 @@ import java.util.function.Consumer;
  * @param least how many points a ring has at least
  * @param most how many it has at most
  */
-record EnvoyPoints(PositionHash hash, LabelTemplate label, int least, int most)
-        implements PointRule {
+record EnvoyPoints(PositionHash hash, LabelTemplate label, int least, int most) implements PointRule {
 
     /**
      * Checks the sizes.

@@ -127,7 +127,8 @@ final class Libmemcached {
     }
 
     private static RingRule light(String label, PositionHash keys, PositionHash points) {
-        return RingRule.of(points).withKeyHash(keys)
+        return RingRule.of(points)
+                .withKeyHash(keys)
                 .withLabel(label)
                 .withPoints(POINTS)
                 .withCount(WeightCount.FIXED)
@@ -140,7 +141,8 @@ final class Libmemcached {
 
     /** A ring of MD5 points, four a label, on average {@value #WEIGHTED_POINTS} a server. */
     static RingRule md5Ring(String label, PositionHash keys) {
-        return RingRule.of(KeyHashes.MD5_WORD).withKeyHash(keys)
+        return RingRule.of(KeyHashes.MD5_WORD)
+                .withKeyHash(keys)
                 .withPointsPerLabel(4)
                 .withLabel(label)
                 .withPoints(WEIGHTED_POINTS)

@@ -59,10 +59,8 @@ final class Php {
             return new TableRule(
                     PositionHash.of(hash.function(), DigestCut.first(2), Space.bits(15)), NonZeroFill.BY_WEIGHT);
         }
-        RingRule ring = RingRule.of(hash)
-                .withLabel("{server:long}-{i}")
-                .withPoints(160)
-                .withTie(Tie.FIRST_LISTED);
+        RingRule ring =
+                RingRule.of(hash).withLabel("{server:long}-{i}").withPoints(160).withTie(Tie.FIRST_LISTED);
         return new TableRule(hash, new RingBuckets(ring, BUCKETS, 0xffffffffL / BUCKETS));
     }
 

@@ -48,7 +48,8 @@ public enum RoundedPointCount implements PointCount {
         @Override
         public long of(Totals totals, BigDecimal weight) {
             double product = (double) totals.nodes() * totals.labels() * weight.doubleValue();
-            return totals.perLabel() * (long) Math.floor(product / totals.total().doubleValue());
+            return totals.perLabel()
+                    * (long) Math.floor(product / totals.total().doubleValue());
         }
     },
     /** The same in double precision, weight / total × nodes × labels, rounded half up. */

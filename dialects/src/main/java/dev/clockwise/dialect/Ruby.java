@@ -34,7 +34,8 @@ final class Ruby {
                         Proof.RUN,
                         List.of(),
                         List.of(Attribute.SERVER, Attribute.TIE_ORDER),
-                        values -> RingRule.of(SHA1).withKeyHash(CRC32)
+                        values -> RingRule.of(SHA1)
+                                .withKeyHash(CRC32)
                                 .withLabel(LabelTemplate.firstOf("{unix}:{i}", "{server:long}:{i}"))
                                 .withPoints(POINTS)
                                 .withCount(RoundedPointCount.SHARE_PRODUCT_FIRST)

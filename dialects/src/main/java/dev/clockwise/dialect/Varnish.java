@@ -34,7 +34,8 @@ final class Varnish {
     }
 
     private static PlacementRule ring(int replicas) {
-        return RingRule.of(PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, DigestCut.Order.LITTLE), Space.bits(32)))
+        return RingRule.of(PositionHash.of(
+                        HashFunction.SHA256, new DigestCut(28, 4, DigestCut.Order.LITTLE), Space.bits(32)))
                 .withLabel(LabelTemplate.firstOf("{name}{i}", "{id}{i}"))
                 .withPoints(replicas)
                 .withCount(WeightCount.FLOOR)

@@ -216,7 +216,8 @@ public record Diagnosis(
 
         private @Nullable Found tried(Change change) {
             boolean onLeft = change.side() == Side.LEFT;
-            return comparison.compare(onLeft ? change.changed() : left, onLeft ? right : change.changed())
+            return comparison
+                    .compare(onLeft ? change.changed() : left, onLeft ? right : change.changed())
                     .map(rest -> new Found(change, rest))
                     .orElse(null);
         }
@@ -246,7 +247,8 @@ public record Diagnosis(
                 if (mixed || change.side() == Side.RIGHT || !names.add(change.name())) {
                     continue;
                 }
-                comparison.compare(change.changed(), right)
+                comparison
+                        .compare(change.changed(), right)
                         .filter(rest -> !rest.share().isZero())
                         .ifPresent(rest -> parts.add(new Cause(change.flipped(), rest.share(), rest.exact())));
             }

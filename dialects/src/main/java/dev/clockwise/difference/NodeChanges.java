@@ -92,7 +92,8 @@ final class NodeChanges {
 
     private static String members(Topology topology, List<Node> only, List<Node> missing) {
         String with = only.isEmpty() ? "" : " with " + ChangeText.ids(only);
-        String without = missing.isEmpty() ? "" : (only.isEmpty() ? " without " : " and without ") + ChangeText.ids(missing);
+        String without =
+                missing.isEmpty() ? "" : (only.isEmpty() ? " without " : " and without ") + ChangeText.ids(missing);
         return topology.nodes().size() + with + without;
     }
 
@@ -144,8 +145,8 @@ final class NodeChanges {
     }
 
     private void order() {
-        List<Node> other =
-                differing((node, twin) -> !Objects.equals(node.attribute(Listing.ORDER), twin.attribute(Listing.ORDER)));
+        List<Node> other = differing(
+                (node, twin) -> !Objects.equals(node.attribute(Listing.ORDER), twin.attribute(Listing.ORDER)));
         boolean ids = twins.entrySet().stream()
                 .anyMatch(pair -> !pair.getKey().id().equals(pair.getValue().id()));
         if (other.isEmpty() && !ids) {
@@ -310,7 +311,9 @@ final class NodeChanges {
         return node.id() + " with " + node.points().size()
                 + (same < node.points().size() && rule.spaceOfGivenPoints().isPresent()
                         ? ", of which point " + same + " is "
-                                + rule.spaceOfGivenPoints().get().format(node.points().get(same))
+                                + rule.spaceOfGivenPoints()
+                                        .get()
+                                        .format(node.points().get(same))
                         : "");
     }
 

@@ -62,7 +62,11 @@ final class ParameterChanges {
                 for (String after : values(parameter, aim)) {
                     if (!before.equals(after)) {
                         candidates.add(
-                                Aspect.PARAMETER, parameter.name(), ChangeText.orNone(before), ChangeText.orNone(after), () -> {
+                                Aspect.PARAMETER,
+                                parameter.name(),
+                                ChangeText.orNone(before),
+                                ChangeText.orNone(after),
+                                () -> {
                                     Topology set = with(changed, from, parameter, after);
                                     Optional<PositionHash> keys = keyHash(set);
                                     boolean nearer = keys.equals(aim) || keys.equals(keyHash(changed));

@@ -63,10 +63,7 @@ final class RuleChanges {
         }
         if (from.tie() != to.tie()) {
             candidates.add(
-                    Aspect.TIE,
-                    from.tie().toString(),
-                    to.tie().toString(),
-                    topology(() -> from.withTie(to.tie())));
+                    Aspect.TIE, from.tie().toString(), to.tie().toString(), topology(() -> from.withTie(to.tie())));
         }
         if (from.hasLabels() && to.hasLabels()) {
             label(from, to);
@@ -139,16 +136,13 @@ final class RuleChanges {
                     Aspect.DIGEST_BYTES,
                     from.pointsPerLabel() * size + " bytes of each digest",
                     to.pointsPerLabel() * size + " bytes of each digest",
-                    topology(() -> from
-                            .withPointsPerLabel(to.pointsPerLabel())
+                    topology(() -> from.withPointsPerLabel(to.pointsPerLabel())
                             .withPoints(labelsBefore * to.pointsPerLabel())));
             candidates.add(
                     Aspect.DIGEST_BYTES,
                     from.pointsPerLabel() + " points of each of " + labelsBefore + " digests",
                     to.pointsPerLabel() + " points of each of " + labelsAfter + " digests",
-                    topology(() -> from
-                            .withPointsPerLabel(to.pointsPerLabel())
-                            .withPoints(to.points())));
+                    topology(() -> from.withPointsPerLabel(to.pointsPerLabel()).withPoints(to.points())));
         }
         if (from.points() != to.points()) {
             candidates.add(
@@ -240,7 +234,10 @@ final class RuleChanges {
                     ChangeText.hash(after) + keys(after, keysAfter),
                     topology(() -> hashed(from, to)
                             .withSpace(keysAfter.space())
-                            .withKeyHash(keysAfter.withTag(keys.tag()).withPrefix(keys.prefix()).withSigned(keys.isSigned()))));
+                            .withKeyHash(keysAfter
+                                    .withTag(keys.tag())
+                                    .withPrefix(keys.prefix())
+                                    .withSigned(keys.isSigned()))));
         }
         if (!keys.space().equals(keysAfter.space())) {
             candidates.add(
@@ -334,7 +331,9 @@ final class RuleChanges {
         if (before.equals(after)) {
             return Aspect.DIGEST_BYTES;
         }
-        if (!READING.matcher(before).replaceAll("").equals(READING.matcher(after).replaceAll(""))) {
+        if (!READING.matcher(before)
+                .replaceAll("")
+                .equals(READING.matcher(after).replaceAll(""))) {
             return otherwise;
         }
         return TEXT.matcher(before + after).find() ? Aspect.KEY_ENCODING : Aspect.SIGN;

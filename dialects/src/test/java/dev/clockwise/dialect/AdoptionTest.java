@@ -53,7 +53,10 @@ class AdoptionTest {
         Recorded.KEYS.forEach(key -> difference.add(key, 0, key.length));
         assertThat(difference.different()).isZero();
         assertThat(adopted.epoch()).isEqualTo(topology.epoch() + 1);
-        assertThat(adopted.nodes()).allMatch(node -> adopted.rule().attributes().containsAll(node.attributes().keySet()));
+        assertThat(adopted.nodes())
+                .allMatch(node -> adopted.rule()
+                        .attributes()
+                        .containsAll(node.attributes().keySet()));
 
         Planner planner = Planner.of(adopted.rule()).orElse(null);
         Balance balance = Balance.of(Placement.of(adopted));
@@ -91,9 +94,7 @@ class AdoptionTest {
         DialectRule rule = Dialects.named("twemproxy-ketama").orElseThrow().rule();
         Topology small = Topology.of(rule, Node.of("10.0.0.1:11211"), Node.of("10.0.0.2:11211"));
         assertThat(((RingRule) Adoption.of(small).rule()).maxPoints()).isEqualTo(RingRule.DEFAULT_MAX_POINTS);
-        RingRule large = RingRule.NATIVE
-                .withPoints(400_000)
-                .withMaxPoints(RingRule.LARGEST_MAX_POINTS);
+        RingRule large = RingRule.NATIVE.withPoints(400_000).withMaxPoints(RingRule.LARGEST_MAX_POINTS);
         Topology two = Topology.of(large, Node.of("a"), Node.of("b"), Node.of("c"));
         assertThat(((RingRule) Adoption.of(two).rule()).maxPoints()).isEqualTo(RingRule.LARGEST_MAX_POINTS);
     }

@@ -46,8 +46,9 @@ class ClientDialectsTest {
         for (int i = 0; i < slots.size(); i++) {
             byte[] key = Recorded.KEYS.get(i);
             assertThat(hash.positionAsLong(key, 0, key.length)).isEqualTo(Long.parseLong(slots.get(i)));
-            unlikeRedis +=
-                    PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length) == Long.parseLong(slots.get(i)) ? 0 : 1;
+            unlikeRedis += PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length) == Long.parseLong(slots.get(i))
+                    ? 0
+                    : 1;
         }
         assertThat(unlikeRedis).isEqualTo(4);
     }
@@ -88,8 +89,10 @@ class ClientDialectsTest {
     @Test
     void aProductIsRoundedInDoublePrecision() {
         PointCount.Totals fleet = new PointCount.Totals(50, 1, BigDecimal.ONE, 2);
-        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.29"))).isEqualTo(14);
-        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.31"))).isEqualTo(16);
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.29")))
+                .isEqualTo(14);
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.31")))
+                .isEqualTo(16);
         assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.001")))
                 .isZero();
     }

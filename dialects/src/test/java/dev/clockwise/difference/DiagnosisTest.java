@@ -81,8 +81,7 @@ class DiagnosisTest {
         return cause.change();
     }
 
-    private static void assertCause(
-            RingRule left, RingRule right, Aspect aspect, String onLeft, String onRight) {
+    private static void assertCause(RingRule left, RingRule right, Aspect aspect, String onLeft, String onRight) {
         Topology a = Topology.of(left, TWELVE);
         Topology b = Topology.of(right, TWELVE);
         Change change = cause(a, b);
@@ -183,8 +182,7 @@ class DiagnosisTest {
                 Aspect.KEY_HASH,
                 "keys by bytes 0 to 3 of md5, little-endian",
                 "keys by crc32");
-        RingRule sha1 =
-                ketama(HashFunction.SHA1, DigestCut.first(4).littleEndian());
+        RingRule sha1 = ketama(HashFunction.SHA1, DigestCut.first(4).littleEndian());
         assertCause(
                 ketama(),
                 sha1,
@@ -193,7 +191,8 @@ class DiagnosisTest {
                 "bytes 0 to 3 of sha1, little-endian");
         assertCause(
                 ketama(),
-                sha1.withKeyHash(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32))),
+                sha1.withKeyHash(
+                        PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32))),
                 Aspect.POINT_HASH,
                 "points by bytes 0 to 3 of md5, little-endian",
                 "points by bytes 0 to 3 of sha1, little-endian");
@@ -216,7 +215,8 @@ class DiagnosisTest {
                 "keys by fnv1a_32_utf16");
         assertCause(
                 ketama().withBoundary(Boundary.AT_OR_AFTER_OR_LAST),
-                ketama().withBoundary(Boundary.AT_OR_AFTER_OR_LAST).withKeyHash(ketama().keyHash().withSigned(true)),
+                ketama().withBoundary(Boundary.AT_OR_AFTER_OR_LAST)
+                        .withKeyHash(ketama().keyHash().withSigned(true)),
                 Aspect.SIGN,
                 "unsigned numbers",
                 "signed numbers");
@@ -231,7 +231,8 @@ class DiagnosisTest {
                 Aspect.TAG,
                 "the part in {}",
                 "the part in {} skipped");
-        assertCause(ketama(), ketama().withKeyHash(ketama().keyHash().withPrefix("app:")), Aspect.PREFIX, "none", "app:");
+        assertCause(
+                ketama(), ketama().withKeyHash(ketama().keyHash().withPrefix("app:")), Aspect.PREFIX, "none", "app:");
     }
 
     @Test
@@ -287,9 +288,7 @@ class DiagnosisTest {
         assertThat(change.right()).isEqualTo("1");
         Change switched = cause(dialect("libmemcached-ketama"), dialect("libmemcached-ketama", Map.of(), heavy));
         assertThat(switched.aspect()).isEqualTo(Aspect.WEIGHTS);
-        Change ignored = cause(
-                Topology.of(ketama(), heavy),
-                Topology.of(ketama().withCount(WeightCount.FIXED), heavy));
+        Change ignored = cause(Topology.of(ketama(), heavy), Topology.of(ketama().withCount(WeightCount.FIXED), heavy));
         assertThat(ignored.aspect()).isEqualTo(Aspect.WEIGHTS);
         assertThat(ignored.right()).isEqualTo("ignored");
         Change table =

@@ -110,7 +110,8 @@ final class CassandraImporter {
             default ->
                 pool.warn(
                         state.place(),
-                        node + " is " + Wording.brief(state.text()) + ": writes go to the owners before and after that");
+                        node + " is " + Wording.brief(state.text())
+                                + ": writes go to the owners before and after that");
         }
     }
 
@@ -161,7 +162,8 @@ final class CassandraImporter {
                             if (other != null) {
                                 throw word.error("token " + token + " must belong to one node (is that of "
                                         + Wording.quoted(other.text()) + " in line "
-                                        + other.place().line() + " and of " + Wording.quoted(member.address.text()) + ")");
+                                        + other.place().line() + " and of " + Wording.quoted(member.address.text())
+                                        + ")");
                             }
                         })));
     }

@@ -55,8 +55,10 @@ public record Configuration(String name, List<Pool> pools) {
     public Pool pool(String poolName) {
         List<String> names = pools.stream().map(Pool::name).toList();
         if (!names.contains(poolName)) {
-            throw new DocumentException(name, "has no pool " + Wording.quoted(poolName) + ": it has "
-                    + (names.isEmpty() ? "none" : Wording.list(names, 20)));
+            throw new DocumentException(
+                    name,
+                    "has no pool " + Wording.quoted(poolName) + ": it has "
+                            + (names.isEmpty() ? "none" : Wording.list(names, 20)));
         }
         return pools.get(names.indexOf(poolName));
     }

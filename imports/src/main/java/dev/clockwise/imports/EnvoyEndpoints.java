@@ -160,8 +160,9 @@ final class EnvoyEndpoints {
         Word host = Fields.word(socket, "address");
         Word port = Fields.word(socket, "port_value");
         if (host == null || port == null) {
-            throw place.error("an endpoint must have an address with socket_address, its address and port_value, or pipe"
-                    + " (had none)");
+            throw place.error(
+                    "an endpoint must have an address with socket_address, its address and port_value, or pipe"
+                            + " (had none)");
         }
         long number = port.integer("port_value", 0, 65_535);
         return (host.text().contains(":") ? "[" + host.text() + "]" : host.text()) + ":" + number;

@@ -65,7 +65,8 @@ record EnvoyPolicy(boolean useHostname, boolean weighsLocalities) {
     /** The first policy that Envoy knows decides; others stand there for older versions. */
     private static @Nullable EnvoyPolicy typed(Pool pool, Mapping policies, @Nullable Mapping common) {
         Value list = Fields.find(policies, "policies");
-        for (Value each : list == null ? List.<Value>of() : list.sequence("policies").items()) {
+        for (Value each :
+                list == null ? List.<Value>of() : list.sequence("policies").items()) {
             Mapping extension = Fields.mapping(each.mapping("a policy"), "typed_extension_config");
             Mapping config = Fields.mapping(extension, "typed_config");
             Word type = Fields.word(config, "@type");

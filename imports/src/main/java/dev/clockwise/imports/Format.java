@@ -31,7 +31,9 @@ public enum Format {
 
     /** The format with this name, such as {@code redis-nodes}. */
     public static Optional<Format> named(String name) {
-        return Arrays.stream(values()).filter(format -> format.toString().equals(name)).findFirst();
+        return Arrays.stream(values())
+                .filter(format -> format.toString().equals(name))
+                .findFirst();
     }
 
     /**
@@ -44,7 +46,9 @@ public enum Format {
         Source source = Source.of(name, content);
         return source.isOwnDocument()
                 ? Optional.empty()
-                : Arrays.stream(values()).filter(format -> format.recognizes(source)).findFirst();
+                : Arrays.stream(values())
+                        .filter(format -> format.recognizes(source))
+                        .findFirst();
     }
 
     /** All names, for messages. */

@@ -311,7 +311,9 @@ final class HaproxyImporter {
         private static long weight(Pool pool, HaproxyServer server) {
             ServerOptions options = server.options();
             if (options.agent != null) {
-                pool.warn(options.agent.place(), "agent-check was left out: the agent may give the server another weight");
+                pool.warn(
+                        options.agent.place(),
+                        "agent-check was left out: the agent may give the server another weight");
             }
             String name = Wording.quoted(server.name());
             if (options.backup) {

@@ -17,7 +17,16 @@ final class HaproxySettings {
 
     /** A free name follows these options of a server. So {@code track backup} does not make a backup server. */
     private static final Set<String> BEFORE_A_NAME = Set.of(
-            "addr", "agent-addr", "agent-send", "check-sni", "cookie", "interface", "namespace", "resolvers", "track", "verifyhost");
+            "addr",
+            "agent-addr",
+            "agent-send",
+            "check-sni",
+            "cookie",
+            "interface",
+            "namespace",
+            "resolvers",
+            "track",
+            "verifyhost");
 
     /** Words that the topology says. */
     private static final Set<String> TAKEN =

@@ -55,7 +55,8 @@ final class NginxImporter {
                 case FILE -> {
                     if (!open.isEmpty()) {
                         throw next.place()
-                                .error("the block of " + Wording.quoted(open.peek().name()) + " in line "
+                                .error("the block of "
+                                        + Wording.quoted(open.peek().name()) + " in line "
                                         + open.peek().place().line() + " must end with } (was the end of the file)");
                     }
                     return pools;
@@ -207,13 +208,15 @@ final class NginxImporter {
                             "drain was left out: nginx gives " + Wording.quoted(server.text()) + " no more keys");
                 case "max_conns", "max_fails", "fail_timeout", "resolve", "service", "route", "slow_start", "sid" ->
                     pool.ignore(word.place(), key);
-                default -> pool.unknown(word.place(), Wording.brief(key) + " of server " + Wording.quoted(server.text()));
+                default ->
+                    pool.unknown(word.place(), Wording.brief(key) + " of server " + Wording.quoted(server.text()));
             }
         }
         if (backup) {
             pool.note(
                     server.place(),
-                    "backup server " + Wording.quoted(server.text()) + " was left out: nginx gives it no key by its hash");
+                    "backup server " + Wording.quoted(server.text())
+                            + " was left out: nginx gives it no key by its hash");
             return;
         }
         if (!consistent && !NUMERIC.matcher(server.text()).matches()) {

@@ -163,8 +163,8 @@ final class NginxStatements {
         int depth = 1;
         while (depth > 0) {
             if (index == text.length()) {
-                throw statement.place.error(
-                        "the block of " + Wording.quoted(statement.name()) + " must end with } (was the end of the file)");
+                throw statement.place.error("the block of " + Wording.quoted(statement.name())
+                        + " must end with } (was the end of the file)");
             }
             char c = advance();
             if (c == '"' || c == '\'') {

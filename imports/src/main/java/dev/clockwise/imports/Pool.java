@@ -126,7 +126,8 @@ public final class Pool {
 
     /** Lists a setting in the note about ignored settings. */
     void ignore(Place at, String setting) {
-        ignored.computeIfAbsent(Wording.brief(setting), unused -> new TreeSet<>()).add(at.line());
+        ignored.computeIfAbsent(Wording.brief(setting), unused -> new TreeSet<>())
+                .add(at.line());
     }
 
     /** Warns of an unknown setting, because it may move keys. */

@@ -8,8 +8,7 @@ import java.util.regex.Pattern;
 /** What {@code CLUSTER NODES} of Redis prints, or the {@code nodes.conf} that it keeps. */
 final class RedisNodesImporter {
 
-    private static final Pattern TYPICAL =
-            Pattern.compile("\\s*[0-9a-f]{40} \\S+ [a-z,?]+ (-|[0-9a-f]{40}) ");
+    private static final Pattern TYPICAL = Pattern.compile("\\s*[0-9a-f]{40} \\S+ [a-z,?]+ (-|[0-9a-f]{40}) ");
     private static final Pattern ID = Pattern.compile("[0-9a-f]{40}");
     private static final int FIELDS = 8;
 

@@ -105,7 +105,8 @@ final class TwemproxyImporter {
             case "modula" -> pool.dialect("twemproxy-modula");
             default ->
                 pool.refuse(
-                        distribution.place(), "distribution: random draws a server for each request, so no key has one");
+                        distribution.place(),
+                        "distribution: random draws a server for each request, so no key has one");
         }
     }
 

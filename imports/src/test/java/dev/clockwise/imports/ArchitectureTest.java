@@ -34,7 +34,9 @@ class ArchitectureTest extends ModuleArchitecture {
 
     @Test
     void usersSeeFourTypes() {
-        assertThat(classes.stream().filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC)).map(JavaClass::getSimpleName))
+        assertThat(classes.stream()
+                        .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                        .map(JavaClass::getSimpleName))
                 .containsExactlyInAnyOrder("Configuration", "Format", "Pool", "Remark");
     }
 }

@@ -52,6 +52,7 @@ class ConfigurationTest {
         String text = "backend b\n balance uri\n server a 10.0.0.1:80 track backup tcp-md5sig s3cret weight 3";
         Pool pool = Format.HAPROXY.read(Samples.ofText(text)).get(0);
         assertThat(pool.toString()).contains("a=3");
-        assertThat(pool.remarks()).noneMatch(remark -> remark.isWarning() || remark.text().contains("s3cret"));
+        assertThat(pool.remarks())
+                .noneMatch(remark -> remark.isWarning() || remark.text().contains("s3cret"));
     }
 }

@@ -51,7 +51,8 @@ class FaultsTest {
     void everyImporterRefusesSomething() {
         assertThat(refused())
                 .extracting(Refused::importer)
-                .containsAll(Arrays.stream(Format.values()).map(Format::toString).toList());
+                .containsAll(
+                        Arrays.stream(Format.values()).map(Format::toString).toList());
     }
 
     @Test

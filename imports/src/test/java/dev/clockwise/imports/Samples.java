@@ -36,7 +36,8 @@ final class Samples {
     }
 
     static Format format(Source source) {
-        return Format.guess(source.text().getBytes(StandardCharsets.UTF_8), source.name()).orElseThrow();
+        return Format.guess(source.text().getBytes(StandardCharsets.UTF_8), source.name())
+                .orElseThrow();
     }
 
     static byte[] bytes(String name) {

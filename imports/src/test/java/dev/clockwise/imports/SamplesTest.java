@@ -20,8 +20,7 @@ class SamplesTest {
     @MethodSource("all")
     void isReadAsExpected(String name) {
         Source source = Samples.source(name);
-        assertThat(Samples.listing(Samples.format(source).read(source)))
-                .isEqualTo(Samples.text(name + ".expected"));
+        assertThat(Samples.listing(Samples.format(source).read(source))).isEqualTo(Samples.text(name + ".expected"));
     }
 
     @ParameterizedTest

@@ -15,7 +15,6 @@ final class AdoptText {
 
     static String written(AdoptReport report, Path file) {
         String points = report.points() == 0 ? "" : " of " + Wording.count(report.points()) + " " + report.pointField();
-        return "written to " + file.toString() + ": " + report.rule() + points + ", epoch "
-                + report.epoch();
+        return "written to " + file.toString() + ": " + report.rule() + points + ", epoch " + report.epoch();
     }
 }

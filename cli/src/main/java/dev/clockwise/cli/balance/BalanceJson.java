@@ -25,7 +25,10 @@ final class BalanceJson {
 
     private static void row(Json json, BalanceReport.Row row) {
         Node node = row.owned().node();
-        json.text("id", node.id()).weight("weight", node.weight()).share(row.owned().share()).count("keys", row.keys());
+        json.text("id", node.id())
+                .weight("weight", node.weight())
+                .share(row.owned().share())
+                .count("keys", row.keys());
     }
 
     private static void ratios(Json json, Balance balance) {

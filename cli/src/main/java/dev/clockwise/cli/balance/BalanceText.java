@@ -28,7 +28,9 @@ final class BalanceText {
         Table table = report.counted() == null
                 ? new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", "")
                 : new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", ">KEYS", "");
-        double largest = report.rows().stream().mapToDouble(row -> row.owned().share().toDouble()).reduce(1e-9, Math::max);
+        double largest = report.rows().stream()
+                .mapToDouble(row -> row.owned().share().toDouble())
+                .reduce(1e-9, Math::max);
         for (BalanceReport.Row row : report.rows()) {
             Balance.NodeShare owned = row.owned();
             List<String> cells = new ArrayList<>(List.of(

@@ -35,7 +35,8 @@ final class AddressCheck implements Check {
         Placement now = input.placement();
         Placement meant = Placement.of(withServers(topology, spelled));
         // An expected movement assumes that a node hashes alike on both sides. Here it does not, so count keys.
-        Movement movement = now.ownership() instanceof ExpectedOwnership ? Trial.counted(now, meant) : Trial.between(now, meant);
+        Movement movement =
+                now.ownership() instanceof ExpectedOwnership ? Trial.counted(now, meant) : Trial.between(now, meant);
         if (movement.moved().isZero()) {
             return List.of();
         }

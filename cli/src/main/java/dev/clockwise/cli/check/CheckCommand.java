@@ -120,8 +120,8 @@ public final class CheckCommand implements Callable<Integer> {
         for (String list : accepted) {
             for (String name : list.split(",", -1)) {
                 names.add(FindingName.parse(name)
-                        .orElseThrow(() -> new Fault("--accept knows no finding \"" + name
-                                + "\": name one of " + String.join(", ", FindingName.names()))));
+                        .orElseThrow(() -> new Fault("--accept knows no finding \"" + name + "\": name one of "
+                                + String.join(", ", FindingName.names()))));
             }
         }
         return names;

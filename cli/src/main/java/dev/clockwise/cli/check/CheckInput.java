@@ -77,7 +77,8 @@ record CheckInput(
     /** Whether weights decide the shares. They do not in jump, or if the points are given by hand. */
     boolean hasWeights() {
         PlacementRule rule = topology().rule();
-        boolean byHand = rule.spaceOfGivenPoints().isPresent() && Planner.of(rule).isEmpty();
+        boolean byHand =
+                rule.spaceOfGivenPoints().isPresent() && Planner.of(rule).isEmpty();
         return !byHand && !(rule instanceof JumpRule);
     }
 

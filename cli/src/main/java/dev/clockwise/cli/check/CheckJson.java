@@ -122,7 +122,10 @@ final class CheckJson {
             if (proposal == null) {
                 json.nothing("moved").nothing("command");
             } else {
-                json.object("moved", () -> json.share(proposal.moved()).text("method", proposal.method().toString()));
+                json.object(
+                        "moved",
+                        () -> json.share(proposal.moved())
+                                .text("method", proposal.method().toString()));
                 json.text("command", proposal.command());
             }
         });

@@ -24,9 +24,11 @@ final class CheckText {
 
     void print() {
         Topology topology = report.topology();
-        terminal.line(Styled.bold(report.name()), ": " + topology.rule().type() + " over "
-                + Wording.plural(topology.nodes().size(), "node") + ", " + Wording.copies(topology.replicas())
-                + " of each key, epoch " + topology.epoch());
+        terminal.line(
+                Styled.bold(report.name()),
+                ": " + topology.rule().type() + " over "
+                        + Wording.plural(topology.nodes().size(), "node") + ", " + Wording.copies(topology.replicas())
+                        + " of each key, epoch " + topology.epoch());
         findings();
         KeyReport keys = report.keys();
         if (keys != null) {
@@ -61,9 +63,13 @@ final class CheckText {
 
     private void keys(KeyReport keys) {
         terminal.line();
-        terminal.line(Styled.bold("Keys"), ": " + Wording.plural(keys.accesses(), "access", "accesses") + " of about "
-                + Wording.plural(keys.distinct(), "different key")
-                + (keys.isTagged() ? ", with " + Wording.plural(keys.distinctParts(), "different hashed part") : ""));
+        terminal.line(
+                Styled.bold("Keys"),
+                ": " + Wording.plural(keys.accesses(), "access", "accesses") + " of about "
+                        + Wording.plural(keys.distinct(), "different key")
+                        + (keys.isTagged()
+                                ? ", with " + Wording.plural(keys.distinctParts(), "different hashed part")
+                                : ""));
         terminal.line("Verdict: " + keys.verdict());
         if (!keys.keys().isEmpty()) {
             terminal.line();
@@ -94,7 +100,8 @@ final class CheckText {
         terminal.line(
                 error == 0
                         ? "counted exactly"
-                        : "counted in bounded memory: each was accessed at most " + Wording.count(error) + " times more");
+                        : "counted in bounded memory: each was accessed at most " + Wording.count(error)
+                                + " times more");
     }
 
     private static String where(HeavyKey heavy) {
@@ -109,7 +116,9 @@ final class CheckText {
 
     private void load(LoadReport load) {
         terminal.line();
-        terminal.line(Styled.bold("Load"), ": max/mean " + Wording.ratio(load.fullest().ratio()) + " (measured)");
+        terminal.line(
+                Styled.bold("Load"),
+                ": max/mean " + Wording.ratio(load.fullest().ratio()) + " (measured)");
         LoadReport.Proposal proposal = load.proposal();
         if (proposal == null) {
             terminal.line("No other weights are proposed: " + load.whyNone() + ".");
@@ -129,9 +138,11 @@ final class CheckText {
         if (more > 0) {
             terminal.line("… and " + Wording.plural(more, "more node") + " (--json lists all, and the command)");
         }
-        terminal.line("These weights move " + Wording.percent(proposal.moved()) + " of keys (" + proposal.method() + "). See how:");
+        terminal.line("These weights move " + Wording.percent(proposal.moved()) + " of keys (" + proposal.method()
+                + "). See how:");
         terminal.line("  " + (more > 0 ? "clockwise plan … --weight ID=WEIGHT …" : proposal.command()));
-        terminal.line("One step changes a weight at most " + LoadReport.MOST_FACTOR + "-fold. It does not help against a hot key.");
+        terminal.line("One step changes a weight at most " + LoadReport.MOST_FACTOR
+                + "-fold. It does not help against a hot key.");
         terminal.line("Measure again after the change. Then add this option, which says what the nodes can take:");
         terminal.line("  " + (more > 0 ? "--size ID=OLD_WEIGHT,…" : proposal.sizeOption()));
     }

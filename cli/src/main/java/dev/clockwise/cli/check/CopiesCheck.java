@@ -18,8 +18,7 @@ final class CopiesCheck implements Check {
     public List<Finding> findings(CheckInput input) {
         List<Finding> findings = new ArrayList<>();
         int copies = input.topology().replicas();
-        List<Node> active =
-                input.active().stream().map(Balance.NodeShare::node).toList();
+        List<Node> active = input.active().stream().map(Balance.NodeShare::node).toList();
         if (copies == 1 && !active.isEmpty()) {
             findings.add(oneCopy(input));
         }
@@ -35,8 +34,7 @@ final class CopiesCheck implements Check {
         boolean isDrained = input.topology().nodes().size() > active;
         return new Finding(
                 FindingName.COPIES_OVER_NODES,
-                Wording.copies(copies) + " of each key on "
-                        + Wording.plural(active, "active node"),
+                Wording.copies(copies) + " of each key on " + Wording.plural(active, "active node"),
                 active,
                 "at least " + Wording.plural(copies, "active node"),
                 "add nodes" + (isDrained ? ", or give a drained one a weight above 0" : "")

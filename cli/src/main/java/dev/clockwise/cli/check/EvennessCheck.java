@@ -17,7 +17,9 @@ final class EvennessCheck implements Check {
         }
         FindingName name = FindingName.UNEVEN_SHARES;
         String remedy = "find a more even placement with " + input.compareCommand();
-        if (input.topology().rule() instanceof RingRule ring && ring.hasLabels() && ring.label().isNumbered()) {
+        if (input.topology().rule() instanceof RingRule ring
+                && ring.hasLabels()
+                && ring.label().isNumbered()) {
             name = FindingName.TOO_FEW_POINTS;
             PointSearch best = PointSearch.of(input.topology(), ring, now, input.wanted());
             String tried = " (max/mean " + Wording.ratio(best.maxOverMean().toDouble()) + ", tried)";
@@ -26,7 +28,8 @@ final class EvennessCheck implements Check {
                     : "even " + Wording.count(best.points()) + " points are too few" + tried + ": " + remedy;
         }
         Balance.NodeShare fullest = input.fullest();
-        String found = "max/mean " + Wording.ratio(now.toDouble()) + " (" + input.balance().method() + "): node "
+        String found = "max/mean " + Wording.ratio(now.toDouble()) + " ("
+                + input.balance().method() + "): node "
                 + fullest.node().quotedId() + " has " + Wording.percent(fullest.share()) + ", but its weight asks for "
                 + Wording.percent(fullest.ideal());
         return List.of(new Finding(name, found, now.toDouble(), input.balanceLimit(), remedy));

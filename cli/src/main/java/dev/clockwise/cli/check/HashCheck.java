@@ -5,8 +5,8 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.RingArcs;
 import dev.clockwise.placement.ExpectedOwnership;
+import dev.clockwise.placement.RingArcs;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.topology.text.Wording;
@@ -38,7 +38,8 @@ final class HashCheck implements Check {
 
     private static Optional<Finding> partOfTheRing(CheckInput input) {
         PositionHash keys = input.placement().keyHash();
-        if (!(input.placement().ownership() instanceof RingArcs) || count(keys).equals(keys.space().size())) {
+        if (!(input.placement().ownership() instanceof RingArcs)
+                || count(keys).equals(keys.space().size())) {
             return Optional.empty();
         }
         return Optional.of(new Finding(
@@ -54,7 +55,8 @@ final class HashCheck implements Check {
             return Optional.empty();
         }
         long points = input.placement().footprint().points();
-        double collisions = points * (points - 1.0) / 2 / count(ring.pointHash()).doubleValue();
+        double collisions =
+                points * (points - 1.0) / 2 / count(ring.pointHash()).doubleValue();
         if (collisions <= MOST_COLLISIONS) {
             return Optional.empty();
         }
@@ -69,7 +71,8 @@ final class HashCheck implements Check {
 
     private static Optional<Finding> coarseShares(CheckInput input) {
         PositionHash keys = input.placement().keyHash();
-        Share smallest = Collections.min(input.active().stream().map(Balance.NodeShare::ideal).toList());
+        Share smallest = Collections.min(
+                input.active().stream().map(Balance.NodeShare::ideal).toList());
         BigInteger values = count(keys).multiply(smallest.numerator()).divide(smallest.denominator());
         long least = input.placement().ownership() instanceof ExpectedOwnership ? LEAST_VALUES_BY_CHANCE : LEAST_VALUES;
         if (values.compareTo(BigInteger.valueOf(least)) >= 0) {

@@ -37,7 +37,8 @@ final class HeadroomCheck implements Check {
         }
         return List.of(new Finding(
                 FindingName.NO_HEADROOM,
-                "when " + worst.lost().quotedId() + " fails, node " + worst.fullest().quotedId() + " is "
+                "when " + worst.lost().quotedId() + " fails, node "
+                        + worst.fullest().quotedId() + " is "
                         + Wording.percent(full) + " full (" + input.balance().method() + "); "
                         + Wording.count(losses.size()) + " of " + Wording.count(active.size()) + " losses were tried",
                 full.toDouble(),

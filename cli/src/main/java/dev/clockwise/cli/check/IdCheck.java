@@ -111,7 +111,8 @@ final class IdCheck implements Check {
                         + "\" leaves and the others are renumbered, " + Wording.percent(moved)
                         + " of keys move (" + movement.method() + ")",
                 moved.toDouble(),
-                Wording.percent(CheckInput.share(ordered.get(0).weight()).over(CheckInput.share(weights))) + ", what the leaver had",
+                Wording.percent(CheckInput.share(ordered.get(0).weight()).over(CheckInput.share(weights)))
+                        + ", what the leaver had",
                 "give each machine a name that it keeps, such as cache-" + first
                         + ", and never give a name to another machine; this moves keys once"));
     }

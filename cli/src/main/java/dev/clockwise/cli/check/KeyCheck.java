@@ -46,13 +46,14 @@ final class KeyCheck implements Check {
             findings.add(new Finding(
                     FindingName.HOT_KEY,
                     (oneKey ? "one key takes " : "the keys of one hash tag take ")
-                            + Wording.percent(keys.part(heaviest.least())) + " of accesses, " + Wording.ratio(ofNode.toDouble())
+                            + Wording.percent(keys.part(heaviest.least())) + " of accesses, "
+                            + Wording.ratio(ofNode.toDouble())
                             + " of what " + (oneKey ? "its" : "their") + " node "
                             + heaviest.node().quotedId() + " should take in all ("
                             + Wording.percent(keys.idealOf(heaviest)) + ")",
                     ofNode.toDouble(),
-                    Wording.ratio(limit.toDouble()) + " of it, what max/mean " + input.maxBalance().toPlainString()
-                            + " leaves (--balance)",
+                    Wording.ratio(limit.toDouble()) + " of it, what max/mean "
+                            + input.maxBalance().toPlainString() + " leaves (--balance)",
                     hotRemedy(oneKey, input.topology().replicas()) + "; weights and points do not help"));
         }
     }
@@ -61,10 +62,7 @@ final class KeyCheck implements Check {
         String cache =
                 oneKey ? "keep the key in a near cache of the clients" : "keep them in a near cache of the clients";
         String copy = copies == 1 ? "" : "read " + (oneKey ? "it" : "them") + " from all copies, ";
-        return cache + ", " + copy
-                + (oneKey
-                        ? "or divide it into sub-keys"
-                        : "or divide them among several hash tags");
+        return cache + ", " + copy + (oneKey ? "or divide it into sub-keys" : "or divide them among several hash tags");
     }
 
     private static void addSkew(List<Finding> findings, CheckInput input, KeyReport keys) {
@@ -73,8 +71,9 @@ final class KeyCheck implements Check {
             boolean chance = keys.cause() != KeyReport.Cause.KEYS;
             findings.add(new Finding(
                     FindingName.SKEWED_KEYS,
-                    "the accesses have max/mean " + Wording.ratio(keys.counted().maxOverMean().toDouble())
-                            + ", the shares only " + Wording.ratio(input.balance().maxOverMean().toDouble()),
+                    "the accesses have max/mean "
+                            + Wording.ratio(keys.counted().maxOverMean().toDouble()) + ", the shares only "
+                            + Wording.ratio(input.balance().maxOverMean().toDouble()),
                     keys.counted().maxOverMean().toDouble(),
                     input.balanceLimit(),
                     chance

@@ -128,10 +128,11 @@ record KeyReport(
 
     /** The cause with its figures, in one line. */
     String verdict() {
-        String figures = "Accesses have max/mean " + Wording.ratio(counted.maxOverMean().toDouble()) + "; the ring alone gives "
-                + Wording.ratio(ring.maxOverMean().toDouble()) + ", chance alone at most "
-                + Wording.ratio(chance()) + ", both at most "
-                + Wording.ratio(ringAndChance());
+        String figures =
+                "Accesses have max/mean " + Wording.ratio(counted.maxOverMean().toDouble()) + "; the ring alone gives "
+                        + Wording.ratio(ring.maxOverMean().toDouble()) + ", chance alone at most "
+                        + Wording.ratio(chance()) + ", both at most "
+                        + Wording.ratio(ringAndChance());
         String filled = filled();
         return cause() + (filled.isEmpty() ? "" : ": " + filled) + ". " + figures;
     }

@@ -97,11 +97,13 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String whyN
             nodes.add(node.withWeight(each.weight()));
             sizes.add(node.id() + "=" + input.size(node).toPlainString());
             if (each.weight().compareTo(node.weight()) != 0) {
-                command.append(" --weight ").append(Wording.shell(node.id() + "=" + each.weight().toPlainString()));
+                command.append(" --weight ")
+                        .append(Wording.shell(node.id() + "=" + each.weight().toPlainString()));
             }
         }
         Topology wanted = Topology.of(before.rule(), nodes).withReplicas(before.replicas());
-        Topology after = Planner.of(before.rule()).map(each -> each.plan(before, wanted)).orElse(wanted);
+        Topology after =
+                Planner.of(before.rule()).map(each -> each.plan(before, wanted)).orElse(wanted);
         Movement movement = Trial.between(input.placement(), Placement.of(after));
         String sizeOption = "--size " + Wording.shell(String.join(",", sizes));
         return new Proposal(movement.moved(), movement.method(), command.toString(), sizeOption);

@@ -37,9 +37,12 @@ final class SizeCheck implements Check {
         return new Finding(
                 equalWeights ? FindingName.EQUAL_WEIGHTS : FindingName.WEIGHTS_UNLIKE_SIZES,
                 (equalWeights ? "weights are equal, sizes are not: " : "weights do not follow sizes: ") + "node "
-                        + worst.quotedId() + " gets " + Wording.ratio(most.toDouble()) + " times what its size asks for",
+                        + worst.quotedId() + " gets " + Wording.ratio(most.toDouble())
+                        + " times what its size asks for",
                 most.toDouble(),
-                equalWeights ? "weights in proportion to sizes" : input.maxBalance().toPlainString() + " times (--balance)",
+                equalWeights
+                        ? "weights in proportion to sizes"
+                        : input.maxBalance().toPlainString() + " times (--balance)",
                 input.hasWeights()
                         ? "set each node's weight to its size: see what that moves with clockwise plan "
                                 + input.options() + " --weight ID=SIZE"

@@ -18,7 +18,9 @@ final class Trial {
     private Trial() {}
 
     static Movement between(Placement before, Placement after) {
-        return Movement.bestMethod(before, after) != Method.COUNTED ? Movement.of(before, after) : counted(before, after);
+        return Movement.bestMethod(before, after) != Method.COUNTED
+                ? Movement.of(before, after)
+                : counted(before, after);
     }
 
     static Movement counted(Placement before, Placement after) {

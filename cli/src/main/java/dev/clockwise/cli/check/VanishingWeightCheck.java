@@ -119,7 +119,8 @@ final class VanishingWeightCheck implements Check {
         }
         return cells(rule) > 0
                 ? more(rule)
-                : "raise the small weights, or " + HashCheck.wider(input.placement().keyHash());
+                : "raise the small weights, or "
+                        + HashCheck.wider(input.placement().keyHash());
     }
 
     /** The factor between a ratio and 1, up or down. */

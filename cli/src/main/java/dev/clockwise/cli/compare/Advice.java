@@ -191,8 +191,11 @@ record Advice(Row choice, String reason, @Nullable Share price) {
             long least = Collections.min(numbers);
             boolean unbroken = Collections.max(numbers) - least == numbers.size() - 1
                     && numbers.stream().distinct().count() == numbers.size();
-            return least <= 1 && unbroken && comparison.scenario().hasEqualWeights()
-                    && comparison.scenario().joiner().scaledWeight() == comparison.scenario().topology().nodes().get(0).scaledWeight();
+            return least <= 1
+                    && unbroken
+                    && comparison.scenario().hasEqualWeights()
+                    && comparison.scenario().joiner().scaledWeight()
+                            == comparison.scenario().topology().nodes().get(0).scaledWeight();
         }
 
         String whyJump(Row row) {
@@ -240,8 +243,8 @@ record Advice(Row choice, String reason, @Nullable Share price) {
         }
 
         String whyGood(Row row) {
-            return shown(row) + ", and " + noneIdeal() + "; this one needs none, and moves " + Wording.percent(row.needless())
-                    + " of the ideal needlessly";
+            return shown(row) + ", and " + noneIdeal() + "; this one needs none, and moves "
+                    + Wording.percent(row.needless()) + " of the ideal needlessly";
         }
 
         /** That no placement without history does, and how near the best comes. */
@@ -250,7 +253,8 @@ record Advice(Row choice, String reason, @Nullable Share price) {
             return comparison.rows().stream()
                     .filter(each -> !each.candidate().isPlanned() && isQuick(each) && each.needless() == 0)
                     .findFirst()
-                    .map(each -> none + " (" + each.candidate().name() + " has " + Wording.ratio(each.maxOverMean()) + ")")
+                    .map(each ->
+                            none + " (" + each.candidate().name() + " has " + Wording.ratio(each.maxOverMean()) + ")")
                     .orElse(none);
         }
 

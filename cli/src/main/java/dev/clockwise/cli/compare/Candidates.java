@@ -67,9 +67,7 @@ final class Candidates {
         all.add(candidate(capped(nodes), NEEDLESS));
         all.add(candidate(MaglevRule.NATIVE, NEEDLESS));
         all.add(candidate(RingRule.TOKENS, "its points are in the document"));
-        all.add(candidate(
-                SlotTableRule.REDIS_CLUSTER,
-                "for clients of Redis Cluster; its slots are in the document"));
+        all.add(candidate(SlotTableRule.REDIS_CLUSTER, "for clients of Redis Cluster; its slots are in the document"));
         all.add(candidate(JumpRule.NATIVE, "no weights; only the last node of the list may leave"));
         all.add(candidate(ModuloRule.NATIVE, "the baseline: a change moves nearly every key"));
         return all;

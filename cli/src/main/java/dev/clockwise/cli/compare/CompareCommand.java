@@ -102,8 +102,8 @@ public final class CompareCommand implements Callable<Integer> {
         }
         Node joiner = TopologyOptions.parseNode("--add", added);
         if (before.node(joiner.id()).isPresent()) {
-            throw new Fault("--add names node \"" + joiner.id()
-                    + "\", which is in the topology already: name a new one");
+            throw new Fault(
+                    "--add names node \"" + joiner.id() + "\", which is in the topology already: name a new one");
         }
         return Scenario.of(before, joiner, leaver);
     }
@@ -111,8 +111,8 @@ public final class CompareCommand implements Callable<Integer> {
     private static String leaver(Topology before, String id) {
         Arguments.text("--remove", id);
         Node node = before.node(id)
-                .orElseThrow(() -> new Fault("--remove names node \"" + id
-                        + "\", which is not in the topology: name one that is"));
+                .orElseThrow(() -> new Fault(
+                        "--remove names node \"" + id + "\", which is not in the topology: name one that is"));
         if (!node.isActive()) {
             throw new Fault("--remove names node \"" + id
                     + "\", which is drained and owns nothing: name one of positive weight");

@@ -43,9 +43,11 @@ final class CompareText {
     private void heading() {
         Scenario scenario = report.scenario();
         int nodes = scenario.topology().nodes().size();
-        terminal.line(Styled.bold(report.name()), " (epoch " + report.epoch() + ", "
-                + Wording.plural(nodes, "node") + "): "
-                + Wording.plural(report.rows().size(), "placement") + " side by side");
+        terminal.line(
+                Styled.bold(report.name()),
+                " (epoch " + report.epoch() + ", "
+                        + Wording.plural(nodes, "node") + "): "
+                        + Wording.plural(report.rows().size(), "placement") + " side by side");
         Node joiner = scenario.joiner();
         String zone = joiner.zone();
         terminal.line("join   of " + Wording.id(joiner) + ", weight "
@@ -127,10 +129,7 @@ final class CompareText {
     }
 
     private void cost(Panels<Row> panels) {
-        panels.panel()
-                .column(
-                        ">MEMORY",
-                        row -> Wording.bytes(row.bytes()));
+        panels.panel().column(">MEMORY", row -> Wording.bytes(row.bytes()));
     }
 
     private void join(Panels<Row> panels) {
@@ -146,8 +145,7 @@ final class CompareText {
     }
 
     private static Function<Row, String> join(Function<NodeMovement, String> figure) {
-        return row ->
-                row.join() == null ? NONE : figure.apply(row.join());
+        return row -> row.join() == null ? NONE : figure.apply(row.join());
     }
 
     private static String percent(Share share, Method method) {
@@ -180,8 +178,7 @@ final class CompareText {
     }
 
     private static Function<Row, String> leave(Function<Leaves, String> figure) {
-        return row ->
-                row.leaves() == null ? NONE : figure.apply(row.leaves());
+        return row -> row.leaves() == null ? NONE : figure.apply(row.leaves());
     }
 
     /** What the marks mean, of those that are there. */

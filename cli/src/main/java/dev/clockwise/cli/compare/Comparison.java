@@ -78,6 +78,7 @@ final class Comparison {
 
     CompareReport report(String name, long epoch, Thresholds limits) {
         Advice advice = Advice.of(this, limits);
-        return new CompareReport(name, epoch, scenario, rows(), unserved, withKeys ? keys : null, limits.within(), advice);
+        return new CompareReport(
+                name, epoch, scenario, rows(), unserved, withKeys ? keys : null, limits.within(), advice);
     }
 }

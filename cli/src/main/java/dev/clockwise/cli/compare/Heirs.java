@@ -7,9 +7,9 @@ import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.Leaves.Leave;
+import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Slots;
-import dev.clockwise.placement.Arcs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,7 +61,8 @@ final class Heirs {
     static boolean knows(Placement placement) {
         return Candidates.isMinimal(placement.topology().rule())
                 && placement.ownership() instanceof Arcs spans
-                && (!(spans instanceof Slots) || (long) spans.cells() * spans.nodes().size() <= 1L << 27);
+                && (!(spans instanceof Slots)
+                        || (long) spans.cells() * spans.nodes().size() <= 1L << 27);
     }
 
     /** What the loss of each active node moves. There must be at least two. */

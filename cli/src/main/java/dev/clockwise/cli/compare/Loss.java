@@ -31,7 +31,11 @@ public record Loss(Node lost, Node fullest, Share load) {
         }
         Topology topology = placement.topology().withEpoch(0);
         return sample(Balance.of(placement)).stream()
-                .map(node -> of(node, Balance.of(placement.changedTo(topology.minus(node.id()))).nodes(), size))
+                .map(node -> of(
+                        node,
+                        Balance.of(placement.changedTo(topology.minus(node.id())))
+                                .nodes(),
+                        size))
                 .toList();
     }
 

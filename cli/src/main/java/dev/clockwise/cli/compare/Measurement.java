@@ -33,7 +33,8 @@ final class Measurement {
         this.topology = candidate.applyTo(scenario.topology());
         this.placement = Placement.of(topology);
         this.balance = Balance.of(placement);
-        this.joined = orMissing("join", () -> placement.changedTo(candidate.plan(topology, topology.plus(scenario.joiner()))));
+        this.joined = orMissing(
+                "join", () -> placement.changedTo(candidate.plan(topology, topology.plus(scenario.joiner()))));
         this.keys = Movement.counting(placement, joined == null ? placement : joined);
     }
 

@@ -93,7 +93,11 @@ record Scenario(Topology topology, Node joiner, Optional<String> leaver) {
 
     /** How many zones the active nodes name. */
     int zones() {
-        return (int) active(topology).map(Node::zone).filter(Objects::nonNull).distinct().count();
+        return (int) active(topology)
+                .map(Node::zone)
+                .filter(Objects::nonNull)
+                .distinct()
+                .count();
     }
 
     /** Whether all active nodes have one weight. */

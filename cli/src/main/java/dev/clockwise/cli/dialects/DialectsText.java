@@ -40,11 +40,11 @@ final class DialectsText {
         boolean none = dialect.attributes().isEmpty() && points.isEmpty();
         terminal.line();
         terminal.line(Styled.bold(none ? "Nothing is asked of nodes but id and weight" : "What nodes tell"));
-        points.ifPresent(field ->
-                terminal.line("  " + field + (isRequired(field) ? " (required): " : ": ") + points(field)));
+        points.ifPresent(
+                field -> terminal.line("  " + field + (isRequired(field) ? " (required): " : ": ") + points(field)));
         for (Attribute attribute : dialect.attributes()) {
-            terminal.line("  " + attribute.name() + (attribute.required() ? " (required): " : ": ")
-                            + attribute.words());
+            terminal.line(
+                    "  " + attribute.name() + (attribute.required() ? " (required): " : ": ") + attribute.words());
         }
         terminal.line();
         terminal.line("In a document: placement: { dialect: " + dialect.name() + " }");

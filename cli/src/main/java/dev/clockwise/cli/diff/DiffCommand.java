@@ -126,12 +126,14 @@ public final class DiffCommand implements Callable<Integer> {
                         .toList());
         boolean alike = exact == null ? sample.isAlike() : exact.share().isZero();
         Diagnosis diagnosis = alike ? null : cause(() -> Diagnosis.of(left.topology(), right.topology(), sample.kept));
-        return new DiffReport(side(left), side(right), nodes, before.keyHash().space(), exact, sample.counted, diagnosis);
+        return new DiffReport(
+                side(left), side(right), nodes, before.keyHash().space(), exact, sample.counted, diagnosis);
     }
 
     private static DiffReport.Side side(NamedTopology named) {
         Topology topology = named.topology();
-        return new DiffReport.Side(named.name(), topology.rule().type(), topology.nodes().size(), Diagnosis.hashedById(topology));
+        return new DiffReport.Side(
+                named.name(), topology.rule().type(), topology.nodes().size(), Diagnosis.hashedById(topology));
     }
 
     private DiffReport ofOwners(NamedTopology left, Path file) {

@@ -42,12 +42,14 @@ final class DiffText {
         if (exact != null) {
             Space space = diff.space();
             exact.first()
-                    .ifPresent(first -> terminal.line("first position  " + space.format(first.position()) + ": "
-                            + Wording.id(first.left()) + " on the left, " + Wording.id(first.right()) + " on the right"));
+                    .ifPresent(first -> terminal.line(
+                            "first position  " + space.format(first.position()) + ": " + Wording.id(first.left())
+                                    + " on the left, " + Wording.id(first.right()) + " on the right"));
         }
         diff.firstKey()
-                .ifPresent(first -> terminal.line("first key       " + Wording.key(first.key(), 0, first.key().length) + ": "
-                        + Wording.id(first.left()) + " on the left, " + Wording.id(first.right()) + " on the right"));
+                .ifPresent(first -> terminal.line("first key       " + Wording.key(first.key(), 0, first.key().length)
+                        + ": " + Wording.id(first.left()) + " on the left, " + Wording.id(first.right())
+                        + " on the right"));
         Diagnosis diagnosis = diff.diagnosis();
         if (diagnosis != null) {
             diagnosis(diagnosis);
@@ -76,7 +78,8 @@ final class DiffText {
 
     private void only(String side, List<Node> nodes) {
         if (!nodes.isEmpty()) {
-            terminal.line("only on the " + side + ": " + Wording.list(nodes.stream().map(Wording::id).toList(), NAMED));
+            terminal.line("only on the " + side + ": "
+                    + Wording.list(nodes.stream().map(Wording::id).toList(), NAMED));
         }
     }
 
@@ -84,7 +87,8 @@ final class DiffText {
         if (!of.hashedById().isEmpty()) {
             Node node = of.hashedById().get(0);
             int others = of.hashedById().size() - 1;
-            terminal.line("note: " + Wording.id(node) + (others == 0 ? "" : " and " + Wording.plural(others, "other node"))
+            terminal.line("note: " + Wording.id(node)
+                    + (others == 0 ? "" : " and " + Wording.plural(others, "other node"))
                     + " on the " + side + " have no server, so " + of.rule() + " hashes the id " + Wording.id(node)
                     + ", not the address " + String.valueOf(PublicAddress.of(node)));
         }
@@ -108,9 +112,7 @@ final class DiffText {
     private String keys(boolean alike) {
         List<DiffReport.KeyCount> kinds = diff.keys();
         return kinds.stream()
-                .filter(counted -> alike
-                        || counted.equals(kinds.get(0))
-                        || counted.different() > 0)
+                .filter(counted -> alike || counted.equals(kinds.get(0)) || counted.different() > 0)
                 .map(counted -> (alike ? "" : Wording.count(counted.different()) + " of ")
                         + Wording.plural(counted.keys(), "key")
                         + (counted.words().isEmpty() ? "" : ", " + counted.words()))
@@ -134,15 +136,16 @@ final class DiffText {
         }
         diagnosis
                 .setting()
-                .ifPresent(setting -> terminal.line(INDENT + "on the " + setting.side() + " set " + setting.name() + ": "
-                        + setting.wanted()));
+                .ifPresent(setting -> terminal.line(
+                        INDENT + "on the " + setting.side() + " set " + setting.name() + ": " + setting.wanted()));
         if (diagnosis.isWhole()) {
             return;
         }
         String start = causes.isEmpty() ? "cause           " : INDENT;
         if (diagnosis.isOfDifferentKinds()) {
-            terminal.line(start + "rules of different kinds: on the left " + diff.left().rule() + " places by "
-                    + diagnosis.leftKind() + ", on the right " + diff.right().rule() + " by " + diagnosis.rightKind());
+            terminal.line(start + "rules of different kinds: on the left "
+                    + diff.left().rule() + " places by " + diagnosis.leftKind() + ", on the right "
+                    + diff.right().rule() + " by " + diagnosis.rightKind());
         } else if (causes.isEmpty()) {
             terminal.line(start + nothing());
         }
@@ -164,8 +167,7 @@ final class DiffText {
     }
 
     private static String sides(Change change) {
-        return change.name() + ": " + change.left() + " on the left, " + change.right()
-                + " on the right";
+        return change.name() + ": " + change.left() + " on the left, " + change.right() + " on the right";
     }
 
     private static String outcome(Cause cause, String changes) {

@@ -71,10 +71,7 @@ final class ExplainText {
                             + " were found"));
         }
         row("nodes", nodeStates(asked));
-        row(
-                "topology",
-                name + ", epoch " + asked.epoch() + ", "
-                        + asked.rule().type());
+        row("topology", name + ", epoch " + asked.epoch() + ", " + asked.rule().type());
         row("", "placement " + asked.placementFingerprint() + ", document " + asked.documentFingerprint());
     }
 

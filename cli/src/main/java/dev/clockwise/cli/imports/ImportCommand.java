@@ -123,10 +123,14 @@ public final class ImportCommand implements Callable<Integer> {
         String name = file.toString().equals("-") ? "standard input" : file.toString();
         String given = format;
         Format found = given == null
-                ? Format.guess(content, name).orElseThrow(() -> new DocumentException(
-                        name, "looks like no configuration that is known: name its form with --format, one of " + Format.names()))
-                : Format.named(given).orElseThrow(() -> new Fault(
-                        "--format must be one of " + Format.names() + " (was " + Wording.quoted(given) + ")"));
+                ? Format.guess(content, name)
+                        .orElseThrow(() -> new DocumentException(
+                                name,
+                                "looks like no configuration that is known: name its form with --format, one of "
+                                        + Format.names()))
+                : Format.named(given)
+                        .orElseThrow(() -> new Fault(
+                                "--format must be one of " + Format.names() + " (was " + Wording.quoted(given) + ")"));
         return Configuration.parse(content, name, found);
     }
 
@@ -140,7 +144,9 @@ public final class ImportCommand implements Callable<Integer> {
             return List.of(pools.get(0)); // to tell why it has no topology
         }
         if (placing.size() > 1 && !all) {
-            throw new Fault(configuration.name() + " has " + placing.size() + " pools, " + Wording.list(placing.stream().map(Pool::name).map(Wording::brief).toList(), 20)
+            throw new Fault(configuration.name() + " has " + placing.size() + " pools, "
+                    + Wording.list(
+                            placing.stream().map(Pool::name).map(Wording::brief).toList(), 20)
                     + ": choose one with --pool NAME, or write each with --all --out DIR");
         }
         return placing;
@@ -219,8 +225,7 @@ public final class ImportCommand implements Callable<Integer> {
             if (refusal != null) {
                 tell(
                         configuration,
-                        new Remark(
-                                each.line(), false, "pool " + each.name() + " was left out: " + refusal));
+                        new Remark(each.line(), false, "pool " + each.name() + " was left out: " + refusal));
             }
         }
     }

@@ -43,7 +43,6 @@ public final class Numbers {
     }
 
     private static Fault refused(String option, String limits, String text, String example) {
-        return new Fault(
-                option + " must be " + limits + " (was \"" + text + "\"): give one such as " + example);
+        return new Fault(option + " must be " + limits + " (was \"" + text + "\"): give one such as " + example);
     }
 }

@@ -277,7 +277,8 @@ public final class TopologyOptions {
                 ? error
                 : new Fault(
                         name + " is no topology document but looks like " + format.description()
-                                + ": write its document with clockwise import " + Wording.shell(name) + " --out FILE first",
+                                + ": write its document with clockwise import " + Wording.shell(name)
+                                + " --out FILE first",
                         error);
     }
 
@@ -304,8 +305,7 @@ public final class TopologyOptions {
         int equals = text.lastIndexOf('=');
         String id = equals < 0 ? text : text.substring(0, equals);
         if (id.isEmpty()) {
-            throw new Fault(
-                    option + " has a node without an id (was \"" + text + "\"): write ID or ID=WEIGHT");
+            throw new Fault(option + " has a node without an id (was \"" + text + "\"): write ID or ID=WEIGHT");
         }
         Node node;
         try {

@@ -81,7 +81,9 @@ public final class OwnerCommand implements Callable<Integer> {
         if (keys.isEmpty()) {
             throw new Fault("--at needs positions: name them as arguments, such as --at 0x10 99");
         }
-        return keys.stream().map(at -> OwnerReport.ofPosition(placement, listed, at)).toList();
+        return keys.stream()
+                .map(at -> OwnerReport.ofPosition(placement, listed, at))
+                .toList();
     }
 
     private void readKeys(Answers answers) {

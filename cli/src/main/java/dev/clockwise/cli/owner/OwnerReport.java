@@ -14,11 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param position null if the placement has no positions
  */
 @SuppressWarnings("ArrayRecordComponent") // keys are not copied
-record OwnerReport(byte[] bytes, int offset, int length, boolean isKey, @Nullable Position position, PreferenceList owners) {
+record OwnerReport(
+        byte[] bytes,
+        int offset,
+        int length,
+        boolean isKey,
+        @Nullable Position position,
+        PreferenceList owners) {
 
     static OwnerReport ofKey(Placement placement, int copies, byte[] bytes, int offset, int length) {
         Position at = placement.hasPositions() ? placement.keyHash().position(bytes, offset, length) : null;
-        PreferenceList owners = at == null ? placement.owners(bytes, offset, length, copies) : placement.ownersAt(at, copies);
+        PreferenceList owners =
+                at == null ? placement.owners(bytes, offset, length, copies) : placement.ownersAt(at, copies);
         return new OwnerReport(bytes, offset, length, true, at, owners);
     }
 

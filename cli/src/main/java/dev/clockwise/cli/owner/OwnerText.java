@@ -40,6 +40,7 @@ final class OwnerText {
     }
 
     private byte[] tail(Node owner) {
-        return tails.computeIfAbsent(owner, node -> ("\t" + Wording.plain(node.id()) + "\n").getBytes(StandardCharsets.UTF_8));
+        return tails.computeIfAbsent(
+                owner, node -> ("\t" + Wording.plain(node.id()) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

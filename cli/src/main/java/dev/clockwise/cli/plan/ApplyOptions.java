@@ -24,8 +24,9 @@ final class ApplyOptions {
 
     @Option(
             names = "--apply",
-            description = "Write the topology after to the file of -t, or to BEFORE. It fails if someone else has changed"
-                    + " that file meanwhile. No key is copied.")
+            description =
+                    "Write the topology after to the file of -t, or to BEFORE. It fails if someone else has changed"
+                            + " that file meanwhile. No key is copied.")
     private boolean apply;
 
     @Option(names = "--force", description = "Apply even if keys move between nodes that did not change.")
@@ -48,17 +49,19 @@ final class ApplyOptions {
             return;
         }
         if (file == null) {
-            throw refused("--apply needs a topology in a file (was --nodes): name one with -t, or make one with --save FILE");
+            throw refused(
+                    "--apply needs a topology in a file (was --nodes): name one with -t, or make one with --save FILE");
         }
         if (!Files.isRegularFile(file) || !Files.isWritable(file)) {
-            throw refused("--apply needs a regular file that you may write (was " + file + "): check its rights, or use --save FILE");
+            throw refused("--apply needs a regular file that you may write (was " + file
+                    + "): check its rights, or use --save FILE");
         }
         if (after.nodes().stream().noneMatch(Node::isActive)) {
             throw refused("--apply needs a node with a weight above 0 (none would be left): keep one, or add one");
         }
         if (!isSame(before, after) && after.epoch() - 1 != before.epoch()) {
-            throw refused("AFTER must have epoch " + before.nextEpoch() + " to follow " + file + " (was " + after.epoch()
-                    + "): make sure that it undoes no newer change, then set that epoch");
+            throw refused("AFTER must have epoch " + before.nextEpoch() + " to follow " + file + " (was "
+                    + after.epoch() + "): make sure that it undoes no newer change, then set that epoch");
         }
     }
 
@@ -91,7 +94,8 @@ final class ApplyOptions {
                 }
             }
         } catch (CompletionException e) {
-            throw new Fault(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+            throw new Fault(
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
         }
     }
 

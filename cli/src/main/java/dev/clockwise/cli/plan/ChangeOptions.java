@@ -174,14 +174,14 @@ final class ChangeOptions {
     private static Node known(Topology topology, String option, String id) {
         Arguments.text(option, id);
         return TopologyOptions.findNode(topology, id)
-                .orElseThrow(() -> new Fault(option + " names node \"" + id
-                        + "\", which is not in the topology: name one that is"));
+                .orElseThrow(() -> new Fault(
+                        option + " names node \"" + id + "\", which is not in the topology: name one that is"));
     }
 
     private static String zone(Node node, String zone) {
         if (zone.isEmpty()) {
-            throw new Fault("--zone of node \"" + node.id() + "\" must not be empty: write it as "
-                    + node.id() + "=ZONE");
+            throw new Fault(
+                    "--zone of node \"" + node.id() + "\" must not be empty: write it as " + node.id() + "=ZONE");
         }
         return zone;
     }

@@ -39,7 +39,9 @@ final class PlanAnalysis {
                 movement.method(),
                 new Amount(movement.moved(), counts == null ? null : counts.moved()),
                 movement.ideal(),
-                movement.modulo().map(share -> new Amount(share, counts == null ? null : counts.modulo())).orElse(null),
+                movement.modulo()
+                        .map(share -> new Amount(share, counts == null ? null : counts.modulo()))
+                        .orElse(null),
                 new Amount(movement.needless(), counts == null ? null : counts.needless()),
                 flows(),
                 movement.arcs().size(),
@@ -53,9 +55,15 @@ final class PlanAnalysis {
     private static Side side(NamedTopology named, Placement placement) {
         Topology topology = named.topology();
         Balance balance = Balance.of(placement);
-        return new Side(named.name(), topology.epoch(), topology.nodes().size(), topology.rule().type(),
-                balance.maxOverMean(), balance.minOverMean(),
-                topology.placementFingerprint().toString(), topology.documentFingerprint().toString());
+        return new Side(
+                named.name(),
+                topology.epoch(),
+                topology.nodes().size(),
+                topology.rule().type(),
+                balance.maxOverMean(),
+                balance.minOverMean(),
+                topology.placementFingerprint().toString(),
+                topology.documentFingerprint().toString());
     }
 
     private boolean hasArcs() {
@@ -98,7 +106,9 @@ final class PlanAnalysis {
             return "the key hash changes";
         }
         if (was.isPlanned() && was.type().equals(is.type())) {
-            return changes.byOptions() ? "the planner evens what was not even by weight and zone, in whole slots where there are slots" : "the " + TopologyChanges.pointWord(is) + " that the documents give them differ";
+            return changes.byOptions()
+                    ? "the planner evens what was not even by weight and zone, in whole slots where there are slots"
+                    : "the " + TopologyChanges.pointWord(is) + " that the documents give them differ";
         }
         return was.equals(is) ? "the rule " + is.type() + " does not keep them in place" : "the rule changes";
     }

@@ -175,7 +175,8 @@ public final class PlanCommand implements Callable<Integer> {
             return Exit.FINE;
         }
         if (apply.isGiven()) {
-            terminal.warn("not applied because of this warning: add --force to accept it; " + origin() + " is unchanged");
+            terminal.warn(
+                    "not applied because of this warning: add --force to accept it; " + origin() + " is unchanged");
         }
         return Exit.FOUND;
     }

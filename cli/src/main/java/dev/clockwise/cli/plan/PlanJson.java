@@ -35,9 +35,11 @@ final class PlanJson {
                         .text("change", change.attribute())
                         .text("from", change.from())
                         .text("to", change.to())));
-        json.object("moved", () -> amount(report.moved())
-                .count("ofKeys", report.keys() == 0 ? null : report.keys())
-                .text("method", report.method().toString()));
+        json.object(
+                "moved",
+                () -> amount(report.moved())
+                        .count("ofKeys", report.keys() == 0 ? null : report.keys())
+                        .text("method", report.method().toString()));
         part("ideal", report.ideal());
         Amount modulo = report.modulo();
         if (modulo == null) {
@@ -46,23 +48,28 @@ final class PlanJson {
             json.object("modulo", () -> amount(modulo));
         }
         json.object("needless", () -> amount(report.needless()));
-        json.array("flows", report.flows(), flow -> json.object(() -> {
-            json.node("from", flow.from()).node("to", flow.to());
-            amount(flow.amount());
-        }));
+        json.array(
+                "flows",
+                report.flows(),
+                flow -> json.object(() -> {
+                    json.node("from", flow.from()).node("to", flow.to());
+                    amount(flow.amount());
+                }));
         json.count("arcs", report.arcs() == 0 ? null : report.movedArcs());
         copies(report.copies());
     }
 
     private void side(String name, Side side) {
-        json.object(name, () -> json.text("name", side.name())
-                .number("epoch", side.epoch())
-                .number("nodes", side.nodes())
-                .text("rule", side.rule())
-                .number("maxOverMean", side.maxOverMean().toDouble())
-                .number("minOverMean", side.minOverMean().toDouble())
-                .text("placementFingerprint", side.placementFingerprint())
-                .text("documentFingerprint", side.documentFingerprint()));
+        json.object(
+                name,
+                () -> json.text("name", side.name())
+                        .number("epoch", side.epoch())
+                        .number("nodes", side.nodes())
+                        .text("rule", side.rule())
+                        .number("maxOverMean", side.maxOverMean().toDouble())
+                        .number("minOverMean", side.minOverMean().toDouble())
+                        .text("placementFingerprint", side.placementFingerprint())
+                        .text("documentFingerprint", side.documentFingerprint()));
     }
 
     private Json amount(Amount amount) {

@@ -75,7 +75,11 @@ final class PlanPage {
 
     private Table amount() {
         Table table = new Table("WHAT", "METHOD", ">SHARE");
-        addRows(table, "this change", report.moved().share().toPercent(1), report.moved().keys());
+        addRows(
+                table,
+                "this change",
+                report.moved().share().toPercent(1),
+                report.moved().keys());
         if (!report.changes().ofRule()) {
             table.row("the ideal", "exact", report.ideal().toPercent(1));
             Amount modulo = report.modulo();

@@ -38,8 +38,15 @@ record PlanReport(
         @Nullable String warning) {
 
     /** The topology before or after the change. */
-    record Side(String name, long epoch, int nodes, String rule, Share maxOverMean, Share minOverMean,
-            String placementFingerprint, String documentFingerprint) {}
+    record Side(
+            String name,
+            long epoch,
+            int nodes,
+            String rule,
+            Share maxOverMean,
+            Share minOverMean,
+            String placementFingerprint,
+            String documentFingerprint) {}
 
     /**
      * What differs between the two topologies, besides the epoch.
@@ -48,7 +55,8 @@ record PlanReport(
      * @param byOptions whether options such as {@code --add} made the topology after
      * @param ofRule whether the rule changes; then the ideal and modulo are no measure of the change
      */
-    record Changes(List<Change> all, List<String> sentences, boolean byOptions, boolean ofRule, boolean ofAddressesOnly) {}
+    record Changes(
+            List<Change> all, List<String> sentences, boolean byOptions, boolean ofRule, boolean ofAddressesOnly) {}
 
     /**
      * One thing that differs.
@@ -56,7 +64,11 @@ record PlanReport(
      * @param subject the id of a node, or null for the topology itself
      * @param attribute {@code joined}, {@code left}, {@code weight}, …
      */
-    record Change(@Nullable String subject, String attribute, @Nullable String from, @Nullable String to) {}
+    record Change(
+            @Nullable String subject,
+            String attribute,
+            @Nullable String from,
+            @Nullable String to) {}
 
     /** A share of all possible keys, and the number of the user's keys in it, if they were counted. */
     record Amount(Share share, @Nullable Long keys) {}

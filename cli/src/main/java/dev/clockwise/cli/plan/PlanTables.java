@@ -42,7 +42,9 @@ final class PlanTables {
 
     /** How many arcs change their owner; empty where the rule has no arcs. */
     static String arcs(PlanReport report) {
-        return report.arcs() == 0 ? "" : Wording.count(report.movedArcs()) + " of " + Wording.plural(report.arcs(), "arc") + " touched";
+        return report.arcs() == 0
+                ? ""
+                : Wording.count(report.movedArcs()) + " of " + Wording.plural(report.arcs(), "arc") + " touched";
     }
 
     static String copiesTitle(CopyMovement copies) {
@@ -72,7 +74,8 @@ final class PlanTables {
 
     /** How many keys move besides the examples; empty if there are no more. */
     static String moreCold(PlanReport report) {
-        long more = Objects.requireNonNullElse(report.moved().keys(), 0L) - report.coldKeys().size();
+        long more = Objects.requireNonNullElse(report.moved().keys(), 0L)
+                - report.coldKeys().size();
         return more > 0 ? " and " + Wording.count(more) + " more (--cold FILE lists all)" : "";
     }
 }

@@ -44,7 +44,8 @@ final class PlanText {
         copies();
         if (!report.coldKeys().isEmpty()) {
             terminal.line();
-            terminal.line("Cold after the change: " + String.join(", ", report.coldKeys()) + PlanTables.moreCold(report));
+            terminal.line(
+                    "Cold after the change: " + String.join(", ", report.coldKeys()) + PlanTables.moreCold(report));
         }
     }
 
@@ -63,7 +64,9 @@ final class PlanText {
     private void amount() {
         Long keys = report.moved().keys();
         String share = report.moved().share().toPercent(1) + " of keys move (" + report.method() + ")";
-        String counted = keys == null ? "" : "; " + Wording.count(keys) + " of " + Wording.plural(report.keys(), "key") + " (counted)";
+        String counted = keys == null
+                ? ""
+                : "; " + Wording.count(keys) + " of " + Wording.plural(report.keys(), "key") + " (counted)";
         terminal.line(Styled.bold(share + counted));
         if (!report.changes().ofRule()) {
             bars();

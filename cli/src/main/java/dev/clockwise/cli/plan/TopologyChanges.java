@@ -40,7 +40,8 @@ final class TopologyChanges {
 
     /** The changes. If the topology after is {@code written} to a file, a note tells of missing addresses. */
     PlanReport.Changes report(boolean written) {
-        boolean addresses = !all.isEmpty() && all.stream().allMatch(change -> change.attribute().equals("address"));
+        boolean addresses = !all.isEmpty()
+                && all.stream().allMatch(change -> change.attribute().equals("address"));
         return new PlanReport.Changes(all, sentences(written), byOptions, isRuleChange(), addresses);
     }
 
@@ -165,14 +166,10 @@ final class TopologyChanges {
     /** What nodes lose because the rule after does not ask for it, by what it is. */
     private void leftOut(List<String> lines) {
         Map<String, Integer> nodes = new TreeMap<>();
-        all.stream()
-                .filter(this::isLeftOut)
-                .forEach(change -> nodes.merge(change.attribute(), 1, Integer::sum));
+        all.stream().filter(this::isLeftOut).forEach(change -> nodes.merge(change.attribute(), 1, Integer::sum));
         String rule = after.rule().type();
         nodes.forEach((attribute, count) -> {
-            String word = attribute.equals("points")
-                    ? pointWord(before.rule())
-                    : attribute;
+            String word = attribute.equals("points") ? pointWord(before.rule()) : attribute;
             lines.add("note: " + word + " of " + Wording.plural(count, "node") + " left out, as " + rule
                     + " does not ask for it");
         });
@@ -188,11 +185,7 @@ final class TopologyChanges {
         return switch (change.attribute()) {
             case "joined", "left" -> subject + " " + change.attribute();
             case "points" -> subject + ": " + pointWord(after.rule()) + " change";
-            case "rule" ->
-                subject + ": rule "
-                        + rule(
-                                before.rule(),
-                                after.rule());
+            case "rule" -> subject + ": rule " + rule(before.rule(), after.rule());
             default -> subject + ": " + change.attribute() + " " + value(change.from()) + " → " + value(change.to());
         };
     }

@@ -102,7 +102,9 @@ public record Terminal(
 
     private static String shown(Object part, boolean onScreen) {
         String text = Wording.plain(part.toString());
-        boolean coloured = onScreen && !text.isEmpty() && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
+        boolean coloured = onScreen
+                && !text.isEmpty()
+                && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
         return coloured && part instanceof Styled styled ? styled.code() + text + "\u001b[0m" : text;
     }
 }

@@ -28,7 +28,7 @@ final class PageAddress {
     private static void open(Terminal terminal, String url) {
         List<String> command = command(url);
         Runnable warn = () -> terminal.warn("warning: " + command.get(0) + " could not open the page: open " + url
-                        + " yourself, or set BROWSER; the router keeps running");
+                + " yourself, or set BROWSER; the router keeps running");
         try {
             Process browser = new ProcessBuilder(command)
                     .redirectOutput(Redirect.DISCARD)

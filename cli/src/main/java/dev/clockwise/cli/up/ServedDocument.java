@@ -97,9 +97,9 @@ final class ServedDocument {
         String host = served.listener().address().getAddress().getHostAddress();
         Topology now = served.source().current();
         terminal.line("serving cluster " + served.cluster().name() + " on "
-                        + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
-                        + served.listener().address().getPort() + ": "
-                        + Wording.plural(now.nodes().size(), "node") + ", "
-                        + now.rule().type() + ", epoch " + now.epoch());
+                + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
+                + served.listener().address().getPort() + ": "
+                + Wording.plural(now.nodes().size(), "node") + ", "
+                + now.rule().type() + ", epoch " + now.epoch());
     }
 }

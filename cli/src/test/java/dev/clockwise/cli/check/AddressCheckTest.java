@@ -50,9 +50,8 @@ class AddressCheckTest {
                 .startsWith(name + " hashes the id of 3 nodes: if clients hash the address, ")
                 .matches(".* % of keys have another owner \\((exact|counted)\\)");
         assertThat(finding.remedy())
-                .isEqualTo(
-                        "set server: \"10.0.0.1:11211\" on node \"c1\", and likewise on the others; accept it"
-                                + " if clients hash the ids");
+                .isEqualTo("set server: \"10.0.0.1:11211\" on node \"c1\", and likewise on the others; accept it"
+                        + " if clients hash the ids");
     }
 
     @Test

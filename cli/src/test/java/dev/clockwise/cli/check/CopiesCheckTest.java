@@ -45,8 +45,8 @@ class CopiesCheckTest {
         Finding oneCopy = one.findings(CHECK).get(0);
         assertThat(oneCopy.figure()).isEqualTo(1);
         assertThat(oneCopy.found())
-                .contains("up to "
-                        + one.input().balance().nodes().get(1).share().toPercent(1));
+                .contains(
+                        "up to " + one.input().balance().nodes().get(1).share().toPercent(1));
         Finding zones = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c@y", "d@y")
                 .replicas(4)
                 .findings(CHECK)

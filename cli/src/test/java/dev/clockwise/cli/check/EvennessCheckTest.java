@@ -1,7 +1,6 @@
 package dev.clockwise.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Share;
@@ -46,8 +45,7 @@ class EvennessCheckTest {
 
     @Test
     void anEvenRingIsFine() {
-        assertThat(Inputs.of(RingRule.NATIVE, Inputs.ids("n", 10)).names(CHECK))
-                .isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, Inputs.ids("n", 10)).names(CHECK)).isEmpty();
         assertThat(Inputs.of(RingRule.NATIVE, "a=0").names(CHECK)).isEmpty();
     }
 
@@ -60,9 +58,7 @@ class EvennessCheckTest {
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.TOO_FEW_POINTS);
         Share most = Balance.of(capped.withPoints(1999)
-                        .place(Inputs.of(capped, Inputs.ids("n", 10))
-                                .input()
-                                .topology()))
+                        .place(Inputs.of(capped, Inputs.ids("n", 10)).input().topology()))
                 .maxOverMean();
         assertThat(finding.remedy())
                 .startsWith("even 1,999 points are too few (max/mean " + Wording.ratio(most.toDouble()) + ", tried): ")
@@ -71,8 +67,7 @@ class EvennessCheckTest {
 
     @Test
     void thePointsFoundLieWithinASixteenthOfOnesThatDoNot() {
-        CheckInput input =
-                Inputs.of(RingRule.ofPoints(10), Inputs.ids("m", 7)).input();
+        CheckInput input = Inputs.of(RingRule.ofPoints(10), Inputs.ids("m", 7)).input();
         Share wanted = CheckInput.share(new BigDecimal("1.1"));
         PointSearch enough = PointSearch.of(
                 input.topology(), RingRule.ofPoints(10), input.balance().maxOverMean(), wanted);
@@ -114,8 +109,7 @@ class EvennessCheckTest {
     @Test
     void ringsThatShareTheirPointsAreSearchedUpToTheirCap() {
         for (WeightCount count : List.of(WeightCount.SHARE, WeightCount.FIXED)) {
-            RingRule ring =
-                    RingRule.NATIVE.withCount(count).withPoints(10).withMaxPoints(2000);
+            RingRule ring = RingRule.NATIVE.withCount(count).withPoints(10).withMaxPoints(2000);
             assertThat(Inputs.of(ring, "a=0.001", "b=0.001", "c=0.001")
                             .wanted("1.0001")
                             .findings(CHECK)

@@ -35,8 +35,7 @@ class HashCheckTest {
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
         assertThat(finding.figure()).isEqualTo(640.0 * 639 / 2 / 65536);
         assertThat(finding.found())
-                .isEqualTo(
-                        "640 points on 2^16 hash values (md5, 2 bytes, space 2^16): 3.120 collisions are expected");
+                .isEqualTo("640 points on 2^16 hash values (md5, 2 bytes, space 2^16): 3.120 collisions are expected");
         assertThat(Inputs.of(ring(4, 160), Inputs.ids("n", 4)).names(CHECK)).isEmpty();
         // 1,000 nodes of 160 points in 32 bits collide about three times.
         assertThat(Inputs.of(ring(4, 160), Inputs.ids("n", 1000))
@@ -78,14 +77,14 @@ class HashCheckTest {
     /** What is too narrow is named: the digest, the space, the function or the slots. */
     @Test
     void theRemedyNamesWhatIsNarrow() {
-        assertThat(narrow(SlotTableRule.ofSlots(4), 8)).isEqualTo("use fewer nodes, or a placement with more slots; all keys move once");
+        assertThat(narrow(SlotTableRule.ofSlots(4), 8))
+                .isEqualTo("use fewer nodes, or a placement with more slots; all keys move once");
         assertThat(narrow(SlotTableRule.REDIS_CLUSTER, 200))
                 .startsWith("use fewer nodes, or a placement with more slots");
         assertThat(narrow(new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(100))), 3))
                 .isEqualTo("use space: 2^64, or fewer nodes; all keys move once");
         assertThat(narrow(new RendezvousRule(PositionHash.of(HashFunction.CRC16, Space.bits(14))), 3))
-                .isEqualTo("use hash: xxh3_64 with space: 2^64, or fewer nodes; all keys move"
-                        + " once");
+                .isEqualTo("use hash: xxh3_64 with space: 2^64, or fewer nodes; all keys move" + " once");
         assertThat(narrow(ring(2, 160), 4))
                 .isEqualTo("use hash: xxh3_64 with space: 2^64, or fewer points; all keys move once");
     }

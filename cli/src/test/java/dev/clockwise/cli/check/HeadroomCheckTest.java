@@ -25,9 +25,7 @@ class HeadroomCheckTest {
             fullest = Math.max(fullest, fullest(inputs.input(), lost, 0.8));
         }
         assertThat(finding.figure()).isCloseTo(fullest, within(1e-12));
-        assertThat(finding.found())
-                .startsWith("when \"a\" fails, node \"")
-                .endsWith("; 4 of 4 losses were tried");
+        assertThat(finding.found()).startsWith("when \"a\" fails, node \"").endsWith("; 4 of 4 losses were tried");
         assertThat(finding.limit()).isEqualTo("100 %, with nodes 80 % full now (--utilization)");
     }
 
@@ -36,8 +34,7 @@ class HeadroomCheckTest {
                 .mapToDouble(each -> each.node().weight().doubleValue())
                 .sum();
         double fullest = 0;
-        for (Balance.NodeShare each :
-                Balance.of(input.placement().minus(lost)).nodes()) {
+        for (Balance.NodeShare each : Balance.of(input.placement().minus(lost)).nodes()) {
             double capacity = each.node().weight().doubleValue() / sum;
             fullest = Math.max(fullest, used * each.share().toDouble() / capacity);
         }
@@ -77,7 +74,10 @@ class HeadroomCheckTest {
     void aSampleOfLossesHasTheLargestNode() {
         String[] nodes = Inputs.ids("n", 40);
         nodes[20] += "=30";
-        assertThat(Inputs.of(RendezvousRule.NATIVE, nodes).findings(CHECK).get(0).found())
+        assertThat(Inputs.of(RendezvousRule.NATIVE, nodes)
+                        .findings(CHECK)
+                        .get(0)
+                        .found())
                 .startsWith("when \"n21\" fails")
                 .endsWith("; 8 of 40 losses were tried");
     }
@@ -91,8 +91,7 @@ class HeadroomCheckTest {
         Finding six = Inputs.of(RingRule.ofPoints(4), Inputs.ids("n", 6))
                 .findings(CHECK)
                 .get(0);
-        assertThat(six.remedy())
-                .endsWith(", or add nodes, or divide the keys more evenly");
+        assertThat(six.remedy()).endsWith(", or add nodes, or divide the keys more evenly");
     }
 
     /** What the remedy says does, and a per cent more would not. */
@@ -108,8 +107,7 @@ class HeadroomCheckTest {
 
     @Test
     void theOnlyNodeHasNoHeir() {
-        Finding finding =
-                Inputs.of(RingRule.NATIVE, "a", "b=0").findings(CHECK).get(0);
+        Finding finding = Inputs.of(RingRule.NATIVE, "a", "b=0").findings(CHECK).get(0);
         assertThat(finding.figure()).isNull();
         assertThat(finding.found()).contains("\"a\" is the only active node");
         assertThat(Inputs.of(RingRule.NATIVE, "a=0").names(CHECK)).isEmpty();
@@ -119,8 +117,7 @@ class HeadroomCheckTest {
     @Test
     void whereSizesAreKnownTheStrongestIsLostToo() {
         for (String[] ids : new String[][] {{"a", "b"}, {"x", "node-2"}, {"10.0.0.1:80", "node-2"}}) {
-            Inputs inputs =
-                    Inputs.of(RingRule.NATIVE, ids).sizes(ids[1] + "=2").utilization("0.7");
+            Inputs inputs = Inputs.of(RingRule.NATIVE, ids).sizes(ids[1] + "=2").utilization("0.7");
             Finding finding = inputs.findings(CHECK).get(0);
             assertThat(finding.figure()).isCloseTo(2.1, within(1e-12));
             assertThat(finding.found()).startsWith("when \"" + ids[1] + "\" fails, node \"" + ids[0] + "\"");

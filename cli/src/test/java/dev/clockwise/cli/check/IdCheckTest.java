@@ -126,8 +126,7 @@ class IdCheckTest {
     @ParameterizedTest
     @ValueSource(strings = {"0 1 3", "2 3 4", "17 4211", "0 1 2a", "node-0 node-1 node-2", "00 01 02", "0"})
     void idsThatAreNoPlacesInAList(String ids) {
-        assertThat(Inputs.of(RingRule.NATIVE, ids.split(" ", -1)).names(CHECK))
-                .isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, ids.split(" ", -1)).names(CHECK)).isEmpty();
     }
 
     @Test
@@ -135,8 +134,7 @@ class IdCheckTest {
         List<Node> nodes = List.of(
                 Node.of("10.0.0.1").withPoints(List.of(Position.of(1))),
                 Node.of("10.0.0.2").withPoints(List.of(Position.of(1L << 63))));
-        assertThat(Inputs.of(Placement.of(Topology.of(RingRule.TOKENS, nodes)))
-                        .names(CHECK))
+        assertThat(Inputs.of(Placement.of(Topology.of(RingRule.TOKENS, nodes))).names(CHECK))
                 .isEmpty();
     }
 }

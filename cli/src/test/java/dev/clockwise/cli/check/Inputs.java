@@ -33,8 +33,8 @@ final class Inputs {
     }
 
     static Inputs of(PlacementRule rule, String... ids) {
-        return of(Placement.of(
-                Topology.of(rule, Stream.of(ids).map(Inputs::node).toList())));
+        return of(
+                Placement.of(Topology.of(rule, Stream.of(ids).map(Inputs::node).toList())));
     }
 
     /** A node as {@code id=weight@zone}, weight and zone as wished. */
@@ -98,14 +98,15 @@ final class Inputs {
 
     CheckInput input() {
         return new CheckInput(
-                "-t t.yaml",
-                placement,
-                Balance.of(placement),
-                new BigDecimal(wanted),
-                new BigDecimal(utilization).movePointRight(2),
-                sizes,
-                keys,
-                null).withLoad(load);
+                        "-t t.yaml",
+                        placement,
+                        Balance.of(placement),
+                        new BigDecimal(wanted),
+                        new BigDecimal(utilization).movePointRight(2),
+                        sizes,
+                        keys,
+                        null)
+                .withLoad(load);
     }
 
     /** What a check finds. */

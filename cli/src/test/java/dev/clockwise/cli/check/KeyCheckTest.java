@@ -119,8 +119,7 @@ class KeyCheckTest {
     /** A file with one key: it is all its node should take six times over, and the figures say so. */
     @Test
     void aSingleKeyIsItsOwnCause() {
-        Inputs inputs =
-                Inputs.of(RingRule.NATIVE, "a", "b", "c", "d", "e", "f").accesses(List.of("only"));
+        Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "c", "d", "e", "f").accesses(List.of("only"));
         KeyReport report = Objects.requireNonNull(inputs.input().keys());
         assertThat(report.verdict())
                 .isEqualTo("keys: one key alone takes 6.000 of what its node should take in all. Accesses have max/mean"
@@ -158,8 +157,7 @@ class KeyCheckTest {
     /** Where the shares are uneven, they are what is to be mended first. */
     @Test
     void skewOfTheRingIsNotBlamedOnKeys() {
-        Inputs inputs =
-                Inputs.of(RingRule.ofPoints(2), "a", "b", "c", "d").accesses(keys(20_000));
+        Inputs inputs = Inputs.of(RingRule.ofPoints(2), "a", "b", "c", "d").accesses(keys(20_000));
         assertThat(inputs.names(CHECK)).isEmpty();
         assertThat(inputs.names(new EvennessCheck())).containsExactly(FindingName.TOO_FEW_POINTS);
     }

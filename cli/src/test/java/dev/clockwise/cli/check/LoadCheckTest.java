@@ -91,8 +91,7 @@ class LoadCheckTest {
 
     @Test
     void weightsHaveNoSayWherePointsAreGiven() {
-        RingRule given =
-                RingRule.TOKENS.withSpace(Space.modulus(100));
+        RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
         CheckInput input = Inputs.of(Placement.of(Topology.of(given, nodes)))
@@ -111,7 +110,9 @@ class LoadCheckTest {
                 Inputs.of(Placement.of(before)).load("a=2", "b=1", "c=1").input();
         LoadReport proposal = report(input);
         LoadReport.Proposal moved = Objects.requireNonNull(proposal.proposal());
-        Placement after = Placement.of(planner.plan(before, Topology.of(RingRule.TOKENS, Inputs.node("a=0.667"), Inputs.node("b=1.33"), Inputs.node("c=1.33"))));
+        Placement after = Placement.of(planner.plan(
+                before,
+                Topology.of(RingRule.TOKENS, Inputs.node("a=0.667"), Inputs.node("b=1.33"), Inputs.node("c=1.33"))));
         assertThat(moved.moved())
                 .isEqualTo(Movement.between(Placement.of(before), after).moved());
         // a gives up 1/3 − 1/5 of the keys
@@ -147,7 +148,8 @@ class LoadCheckTest {
     void noWeightPassesTheLimitWhateverTheLoad() {
         assertThat(proposed(Inputs.of(RingRule.NATIVE, "a", "b").load("a=0.000001", "b=1000000")))
                 .containsExactly("a=4", "b=0.5");
-        assertThat(proposed(Inputs.of(RendezvousRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
+        assertThat(proposed(
+                        Inputs.of(RendezvousRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
                 .containsExactly("a=0.25", "b=1000000000");
         SplittableRandom random = new SplittableRandom(5);
         for (int round = 0; round < 200; round++) {
@@ -181,8 +183,7 @@ class LoadCheckTest {
 
     @Test
     void pointsAreTheRemedyWhereWeightsMoveNothing() {
-        RingRule given =
-                RingRule.TOKENS.withSpace(Space.modulus(100));
+        RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("A").withPoints(List.of(Position.of(12))),
                 Node.of("B").withPoints(List.of(Position.of(45))),
@@ -190,8 +191,7 @@ class LoadCheckTest {
         Inputs inputs = Inputs.of(Placement.of(Topology.of(given, nodes))).load("A=1", "B=2", "C=3");
         assertThat(remedy(inputs))
                 .isEqualTo(
-                        "give node \"C\" fewer keys, or raise --balance; in this placement weights"
-                                + " move nothing");
+                        "give node \"C\" fewer keys, or raise --balance; in this placement weights" + " move nothing");
         assertThat(report(inputs.input()).proposal()).isNull();
     }
 

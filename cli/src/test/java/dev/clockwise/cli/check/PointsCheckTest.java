@@ -22,7 +22,8 @@ class PointsCheckTest {
     private static final PointsCheck CHECK = new PointsCheck();
 
     /** The rule of ketama: of these two nodes one point is shared. */
-    private static final RingRule KETAMA = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+    private static final RingRule KETAMA = RingRule.of(
+                    PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
             .withPointsPerLabel(4)
             .withLabel("{id}-{i}");
 
@@ -33,8 +34,7 @@ class PointsCheckTest {
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.COLLIDING_POINTS);
         assertThat(finding.figure()).isEqualTo(1);
-        assertThat(finding.found())
-                .isEqualTo("collisions hide 1 point: 1 of \"10.0.3.105:11211\"");
+        assertThat(finding.found()).isEqualTo("collisions hide 1 point: 1 of \"10.0.3.105:11211\"");
         assertThat(Inputs.of(KETAMA, "10.0.0.1:11211", "10.0.0.2:11211").names(CHECK))
                 .isEmpty();
     }
@@ -47,19 +47,18 @@ class PointsCheckTest {
                         .get(0)
                         .remedy())
                 .startsWith("use hash: xxh3_64 with space: 2^64, or fewer points; a few collisions are harmless");
-        RingRule alike =
-                RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64)).withLabel("{id}{i}");
+        RingRule alike = RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64))
+                .withLabel("{id}{i}");
         assertThat(Inputs.of(alike, "a", "a1").findings(CHECK).get(0).remedy())
                 .startsWith("use labels that no two nodes share, such as {id}-{i}");
-        RingRule apart =
-                RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64)).withLabel("{id}-{i}");
+        RingRule apart = RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64))
+                .withLabel("{id}-{i}");
         assertThat(Inputs.of(apart, "a", "a1").names(CHECK)).isEmpty();
     }
 
     @Test
     void givenPointsAreCountedByNode() {
-        RingRule rule =
-                RingRule.TOKENS.withSpace(Space.modulus(100));
+        RingRule rule = RingRule.TOKENS.withSpace(Space.modulus(100));
         Placement placement = Placement.of(
                 Topology.of(rule, List.of(node("a", 1, 2, 3), node("b", 2, 3, 4), node("c", 3, 4, 50), node("d", 90))));
         Finding finding = Inputs.of(placement).findings(CHECK).get(0);

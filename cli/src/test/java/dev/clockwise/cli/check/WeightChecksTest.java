@@ -121,8 +121,7 @@ class WeightChecksTest {
         Finding finding = Inputs.of(Placement.of(Topology.of(SlotTableRule.ofSlots(100), nodes)))
                 .findings(VANISHING)
                 .get(0);
-        assertThat(finding.remedy())
-                .startsWith("give the node points or slots of its own");
+        assertThat(finding.remedy()).startsWith("give the node points or slots of its own");
     }
 
     private static String remedy(PlacementRule rule, String... nodes) {
@@ -131,17 +130,14 @@ class WeightChecksTest {
 
     @Test
     void weightsThatMoveNothingAreNoRemedy() {
-        RingRule given =
-                RingRule.TOKENS.withSpace(Space.modulus(100));
+        RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
         Finding finding = Inputs.of(Placement.of(Topology.of(given, nodes)))
                 .sizes("a=2")
                 .findings(SIZES)
                 .get(0);
-        assertThat(finding.remedy())
-                .contains("weights alone move nothing here")
-                .doesNotContain("plan");
+        assertThat(finding.remedy()).contains("weights alone move nothing here").doesNotContain("plan");
     }
 
     @Test

@@ -81,8 +81,7 @@ class AdviceTest {
         Comparison comparison = compare(nodes(RingRule.NATIVE, 5));
         Advice slots = advice(comparison, new Thresholds(1.02, 0.1, 0, 0.1));
         Movement change = Movement.between(
-                comparison.placement(row(comparison, "ring of 160 points")),
-                comparison.placement(slots.choice()));
+                comparison.placement(row(comparison, "ring of 160 points")), comparison.placement(slots.choice()));
         assertThat(slots.price()).isEqualTo(change.moved());
         assertThat(slots.sentence())
                 .startsWith("change to slots 2^16: ")
@@ -200,9 +199,18 @@ class AdviceTest {
         Topology uneven = Topology.of(
                 SlotTableRule.ofSlots(600),
                 List.of(
-                        Node.of("a").withPoints(LongStream.range(0, 280).mapToObj(Position::of).toList()),
-                        Node.of("b").withPoints(LongStream.range(280, 440).mapToObj(Position::of).toList()),
-                        Node.of("c").withPoints(LongStream.range(440, 600).mapToObj(Position::of).toList())));
+                        Node.of("a")
+                                .withPoints(LongStream.range(0, 280)
+                                        .mapToObj(Position::of)
+                                        .toList()),
+                        Node.of("b")
+                                .withPoints(LongStream.range(280, 440)
+                                        .mapToObj(Position::of)
+                                        .toList()),
+                        Node.of("c")
+                                .withPoints(LongStream.range(440, 600)
+                                        .mapToObj(Position::of)
+                                        .toList())));
         Comparison comparison = compare(uneven);
         Advice advice = advice(comparison, Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");

@@ -35,8 +35,7 @@ class HeirsTest {
                 .withLabel("{id}#{i}")
                 .withPoints(7)
                 .withBoundary(Boundary.STRICTLY_AFTER);
-        RingRule given = RingRule.of(PositionHash.of(HashFunction.MD5, HUNDRED))
-                .withGivenPoints();
+        RingRule given = RingRule.of(PositionHash.of(HashFunction.MD5, HUNDRED)).withGivenPoints();
         return List.of(RingRule.ofPoints(12), strictly, given, SlotsRule.ofBits(9), SlotsRule.ofBits(3));
     }
 

@@ -20,7 +20,8 @@ public final class DialectHashes {
     private static final List<HashFunction> ALL = new ArrayList<>(HashFunction.standard());
 
     /** FarmHash Fingerprint64 (Geoff Pike), as in Guava. */
-    public static final HashFunction FARM_FINGERPRINT64 = number("farm_fingerprint64", 64, Hashing.farmHashNa()::hashBytesToLong);
+    public static final HashFunction FARM_FINGERPRINT64 =
+            number("farm_fingerprint64", 64, Hashing.farmHashNa()::hashBytesToLong);
 
     /** MurmurHash3 x86, 32 bits, seed 0xdeadbeef times the length: libmemcached's {@code murmur3}. */
     public static final HashFunction MURMUR3_32_LENGTH_SEED = number("murmur3_32_length_seed", 32, Murmur3::lengthSeed);
@@ -29,13 +30,16 @@ public final class DialectHashes {
      * MurmurHash3 x86, 32 bits, seed 0x01000193, over the length as 4 bytes, big-endian, and the bytes; its absolute
      * value, and 0 for -2^31: Hazelcast's hash of a text.
      */
-    public static final HashFunction MURMUR3_31_LENGTH_PREFIX = number("murmur3_31_length_prefix", 31, Murmur3::lengthPrefix);
+    public static final HashFunction MURMUR3_31_LENGTH_PREFIX =
+            number("murmur3_31_length_prefix", 31, Murmur3::lengthPrefix);
 
     /** MurmurHash3 x86, 32 bits, seed 0, over the low byte of each code point: pymemcache. */
-    public static final HashFunction MURMUR3_32_CODE_POINT_LOW_BYTES = number("murmur3_32_code_point_low_bytes", 32, Murmur3::codePointLowBytes);
+    public static final HashFunction MURMUR3_32_CODE_POINT_LOW_BYTES =
+            number("murmur3_32_code_point_low_bytes", 32, Murmur3::codePointLowBytes);
 
     /** MurmurHash3 x86, 32 bits, seed 0xfff, over the low byte of each UTF-16 unit: node-hashring. */
-    public static final HashFunction MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF = number("murmur3_32_utf16_low_bytes_seed_fff", 32, Murmur3::utf16LowBytes);
+    public static final HashFunction MURMUR3_32_UTF16_LOW_BYTES_SEED_FFF =
+            number("murmur3_32_utf16_low_bytes_seed_fff", 32, Murmur3::utf16LowBytes);
 
     /**
      * The token of Cassandra's Murmur3Partitioner: h1 of MurmurHash3 x64, seed 0, signed in the bytes beyond the last
@@ -47,19 +51,24 @@ public final class DialectHashes {
     public static final HashFunction MURMUR2_32_LENGTH_SEED = number("murmur2_32_length_seed", 32, Murmur2::lengthSeed);
 
     /** The lower 31 bits of MurmurHash2, 32 bits, seed 0x9747b28c: Kafka's default partitioner. */
-    public static final HashFunction MURMUR2_31_SEED_9747B28C = number("murmur2_31_seed_9747b28c", 31, Murmur2::seed9747b28c);
+    public static final HashFunction MURMUR2_31_SEED_9747B28C =
+            number("murmur2_31_seed_9747b28c", 31, Murmur2::seed9747b28c);
 
     /** MurmurHash64A, seed 0x1234abcd: ShardedJedis. */
-    public static final HashFunction MURMUR64A_SEED_1234ABCD = number("murmur64a_seed_1234abcd", 64, Murmur2::seed1234abcd);
+    public static final HashFunction MURMUR64A_SEED_1234ABCD =
+            number("murmur64a_seed_1234abcd", 64, Murmur2::seed1234abcd);
 
     /** MurmurHash64A, seed 0xf9f198ef (4193360111): mcrouter's Ch3, and its endpoints in Rendezvous. */
-    public static final HashFunction MURMUR64A_SEED_F9F198EF = number("murmur64a_seed_f9f198ef", 64, Murmur2::seedF9f198ef);
+    public static final HashFunction MURMUR64A_SEED_F9F198EF =
+            number("murmur64a_seed_f9f198ef", 64, Murmur2::seedF9f198ef);
 
     /** MurmurHash64A, seed 0xa205b064 (2718281828): mcrouter's keys in Rendezvous. */
-    public static final HashFunction MURMUR64A_SEED_A205B064 = number("murmur64a_seed_a205b064", 64, Murmur2::seedA205b064);
+    public static final HashFunction MURMUR64A_SEED_A205B064 =
+            number("murmur64a_seed_a205b064", 64, Murmur2::seedA205b064);
 
     /** MurmurHash64A, seed 0xc70f6907: Envoy's MURMUR_HASH_2, and GCC's {@code std::hash}. */
-    public static final HashFunction MURMUR64A_SEED_C70F6907 = number("murmur64a_seed_c70f6907", 64, Murmur2::seedC70f6907);
+    public static final HashFunction MURMUR64A_SEED_C70F6907 =
+            number("murmur64a_seed_c70f6907", 64, Murmur2::seedC70f6907);
 
     /**
      * CRC-16/XMODEM by its table in a register of 32 bits, whose upper half is never cleared: twemproxy's {@code
@@ -89,22 +98,26 @@ public final class DialectHashes {
     public static final HashFunction FNV1A_32_UTF16 = number("fnv1a_32_utf16", 32, Utf16Hash::fnv1ax32);
 
     /** The lower 32 bits of FNV-1, 64 bits, signed: libmemcached's and twemproxy's {@code fnv1_64}. */
-    public static final HashFunction FNV1_64_LOW32_SIGNED = number("fnv1_64_low32_signed", 32, Variants::fnv1x64SignedLow32);
+    public static final HashFunction FNV1_64_LOW32_SIGNED =
+            number("fnv1_64_low32_signed", 32, Variants::fnv1x64SignedLow32);
 
     /** The lower 32 bits of FNV-1, 64 bits, UTF-16: spymemcached and xmemcached. */
     public static final HashFunction FNV1_64_LOW32_UTF16 = number("fnv1_64_low32_utf16", 32, Utf16Hash::fnv1x64Low32);
 
     /** The lower 32 bits of FNV-1a, 64 bits, signed: libmemcached's and twemproxy's {@code fnv1a_64}. */
-    public static final HashFunction FNV1A_64_LOW32_SIGNED = number("fnv1a_64_low32_signed", 32, Variants::fnv1ax64SignedLow32);
+    public static final HashFunction FNV1A_64_LOW32_SIGNED =
+            number("fnv1a_64_low32_signed", 32, Variants::fnv1ax64SignedLow32);
 
     /** The lower 32 bits of FNV-1a, 64 bits, UTF-16: spymemcached and xmemcached. */
-    public static final HashFunction FNV1A_64_LOW32_UTF16 = number("fnv1a_64_low32_utf16", 32, Utf16Hash::fnv1ax64Low32);
+    public static final HashFunction FNV1A_64_LOW32_UTF16 =
+            number("fnv1a_64_low32_utf16", 32, Utf16Hash::fnv1ax64Low32);
 
     /** Bob Jenkins's one-at-a-time, signed: the default of libmemcached. */
     public static final HashFunction ONE_AT_A_TIME = number("one_at_a_time", 32, Jenkins::oneAtATime);
 
     /** Bob Jenkins's one-at-a-time, over unsigned bytes: xmemcached. */
-    public static final HashFunction ONE_AT_A_TIME_UNSIGNED = number("one_at_a_time_unsigned", 32, Jenkins::oneAtATimeUnsigned);
+    public static final HashFunction ONE_AT_A_TIME_UNSIGNED =
+            number("one_at_a_time_unsigned", 32, Jenkins::oneAtATimeUnsigned);
 
     /** Bob Jenkins's lookup3 ({@code hashlittle}), seed 13: libmemcached's and twemproxy's {@code jenkins}. */
     public static final HashFunction LOOKUP3_SEED_13 = number("lookup3_seed_13", 32, Jenkins::lookup3Seed13);

@@ -46,8 +46,7 @@ final class AdminFleet implements AutoCloseable {
     }
 
     AdminFleet(Path folder, List<Node> nodes, UnaryOperator<FleetOptions> options) throws IOException {
-        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), nodes)
-                .withEpoch(7);
+        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), nodes).withEpoch(7);
         file = Files.writeString(
                 folder.resolve("topology.yaml"), TopologyDocument.write(topology, DocumentFormat.YAML));
         source =

@@ -75,11 +75,11 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
     public RingRule read(OptionReader options) {
         Space space = options.space();
         RingRule ring = hasGivenPoints(options) ? readGiven(options, space) : readLabelled(options, space);
-        PositionHash keys = readKeyHash(options, ring.keyHash())
-                .withTag(options.tag())
-                .withPrefix(options.text("keyPrefix", ""));
+        PositionHash keys =
+                readKeyHash(options, ring.keyHash()).withTag(options.tag()).withPrefix(options.text("keyPrefix", ""));
         Value positions = options.find("positions");
-        boolean signed = positions != null && positions.word("positions", POSITIONS).equals(SIGNED);
+        boolean signed =
+                positions != null && positions.word("positions", POSITIONS).equals(SIGNED);
         return ring.withKeyHash(options.check("positions", () -> keys.withSigned(signed)))
                 .withMaxPoints(RingFormat.readMaxPoints(options))
                 .withBoundary(options.choice("boundary", Boundary.values(), Boundary.AT_OR_AFTER))
@@ -94,7 +94,9 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
     private static RingRule readLabelled(OptionReader options, Space space) {
         options.require("hash");
         LabelTemplate label = readLabel(options);
-        RingRule ring = readHash(options, space).withPoints(RingFormat.readPoints(options)).withCount(readCount(options));
+        RingRule ring = readHash(options, space)
+                .withPoints(RingFormat.readPoints(options))
+                .withCount(readCount(options));
         return options.check("points", () -> ring.withLabel(label));
     }
 

@@ -55,7 +55,8 @@ final class JsonTokens implements Tokens {
             String why = kind == DocumentKind.SETTINGS
                     ? ""
                     : ": " + JARGON.matcher(e.getOriginalMessage()).replaceAll("");
-            String hint = kind == DocumentKind.FOREIGN ? "" : " (a document that begins with { is read as JSON, not YAML)";
+            String hint =
+                    kind == DocumentKind.FOREIGN ? "" : " (a document that begins with { is read as JSON, not YAML)";
             throw place(e.getLocation()).error("not valid JSON" + why + ": mend it here" + hint, e);
         }
     }

@@ -69,8 +69,9 @@ final class MappingWriter {
     }
 
     private String spelled(String text) {
-        boolean plain =
-                format == DocumentFormat.YAML && PLAIN.matcher(text).matches() && UnquotedText.otherMeaning(text) == null;
+        boolean plain = format == DocumentFormat.YAML
+                && PLAIN.matcher(text).matches()
+                && UnquotedText.otherMeaning(text) == null;
         return plain ? text : quoted(text);
     }
 

@@ -23,9 +23,7 @@ final class RingFormat implements PlacementFormat<RingRule> {
 
     @Override
     public RingRule read(OptionReader options) {
-        return RingRule.NATIVE
-                .withPoints(readPoints(options))
-                .withMaxPoints(readMaxPoints(options));
+        return RingRule.NATIVE.withPoints(readPoints(options)).withMaxPoints(readMaxPoints(options));
     }
 
     @Override

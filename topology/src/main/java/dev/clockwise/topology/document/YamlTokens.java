@@ -142,7 +142,8 @@ final class YamlTokens implements Tokens {
 
     private void refuseTag(Optional<String> tag) {
         if (tag.isPresent() && kind != DocumentKind.FOREIGN) {
-            throw last.error("tags are not allowed (was " + (kind == DocumentKind.TOPOLOGY ? Wording.quoted(tag.get()) : NOT_SHOWN)
+            throw last.error("tags are not allowed (was "
+                    + (kind == DocumentKind.TOPOLOGY ? Wording.quoted(tag.get()) : NOT_SHOWN)
                     + "): remove it, and quote the value where it is text");
         }
     }

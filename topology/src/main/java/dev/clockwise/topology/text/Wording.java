@@ -131,9 +131,7 @@ public final class Wording {
     /** A share as {@code 340 of 4,294,967,296}; a large power of two as {@code 2^64}. */
     public static String outOf(Share share) {
         BigInteger whole = share.denominator();
-        String all = whole.bitLength() > 40 && whole.bitCount() == 1
-                ? "2^" + (whole.bitLength() - 1)
-                : count(whole);
+        String all = whole.bitLength() > 40 && whole.bitCount() == 1 ? "2^" + (whole.bitLength() - 1) : count(whole);
         return count(share.numerator()) + " of " + all;
     }
 
@@ -186,7 +184,8 @@ public final class Wording {
             return line;
         }
         int tail = limit / 3;
-        return line.substring(0, boundary(line, limit - tail - 3)) + " … " + line.substring(boundary(line, line.length() - tail));
+        return line.substring(0, boundary(line, limit - tail - 3)) + " … "
+                + line.substring(boundary(line, line.length() - tail));
     }
 
     /** The index, or one less if it would split a surrogate pair. */

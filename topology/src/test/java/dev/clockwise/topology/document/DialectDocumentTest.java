@@ -70,8 +70,9 @@ class DialectDocumentTest {
 
     @Test
     void standardsAreLeftOut() {
-        String document =
-                document("{ dialect: envoy-ring-hash, minimumRingSize: 100, hashFunction: MURMUR_HASH_2 }", "{ id: a, order: 0 }");
+        String document = document(
+                "{ dialect: envoy-ring-hash, minimumRingSize: 100, hashFunction: MURMUR_HASH_2 }",
+                "{ id: a, order: 0 }");
         assertThat(TopologyDocument.write(parse(document), DocumentFormat.YAML)).isEqualTo(document);
         String spelled = document("{ dialect: envoy-ring-hash, minimumRingSize: 1024, hashFunction: XX_HASH }");
         assertThat(TopologyDocument.write(parse(spelled), DocumentFormat.YAML))

@@ -38,8 +38,10 @@ class PlacementTypesTest {
 
     @Test
     void customRingsHaveEveryOptionOfTheRule() {
-        RingRule expected = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
-                .withKeyHash(PositionHash.of(HashFunction.SHA1, new DigestCut(2, 4, DigestCut.Order.BIG), Space.bits(32)))
+        RingRule expected = RingRule.of(
+                        PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
+                .withKeyHash(
+                        PositionHash.of(HashFunction.SHA1, new DigestCut(2, 4, DigestCut.Order.BIG), Space.bits(32)))
                 .withPointsPerLabel(4)
                 .withLabel("{id}-{i}")
                 .withPoints(100)
@@ -78,14 +80,14 @@ class PlacementTypesTest {
         assertThat(parseRing("{ type: custom-ring, hash: md5, label: \"{id}{i}\" }"))
                 .isEqualTo(RingRule.of(PositionHash.of(HashFunction.MD5, Space.BITS_64))
                         .withLabel("{id}{i}"));
-        assertThat(parseRing("{ type: custom-ring, points: given }"))
-                .isEqualTo(RingRule.TOKENS);
+        assertThat(parseRing("{ type: custom-ring, points: given }")).isEqualTo(RingRule.TOKENS);
         assertThat(parseRing("{ type: custom-ring, points: given, keyHash: crc32 }"))
                 .isEqualTo(RingRule.of(PositionHash.of(HashFunction.CRC32, Space.BITS_64))
                         .withGivenPoints());
         assertThat(parseRing("{ type: custom-ring, hash: md5, cut: { offset: 12 }, keyCut: { bytes: 8 },"
                         + " label: \"{id}{i}\" }"))
-                .isEqualTo(RingRule.of(PositionHash.of(HashFunction.MD5, new DigestCut(12, 4, DigestCut.Order.BIG), Space.BITS_64))
+                .isEqualTo(RingRule.of(PositionHash.of(
+                                HashFunction.MD5, new DigestCut(12, 4, DigestCut.Order.BIG), Space.BITS_64))
                         .withKeyHash(PositionHash.of(HashFunction.MD5, DigestCut.first(8), Space.BITS_64))
                         .withLabel("{id}{i}"));
     }

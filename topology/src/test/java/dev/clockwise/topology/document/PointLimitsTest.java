@@ -22,8 +22,7 @@ class PointLimitsTest {
     }
 
     private static void requireUnwritable(int nodes, List<Position> points, String message) {
-        RingRule rule = RingRule.TOKENS
-                .withMaxPoints(RingRule.LARGEST_MAX_POINTS);
+        RingRule rule = RingRule.TOKENS.withMaxPoints(RingRule.LARGEST_MAX_POINTS);
         Topology topology = Topology.of(
                 rule,
                 IntStream.range(0, nodes)

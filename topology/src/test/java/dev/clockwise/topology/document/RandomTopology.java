@@ -147,10 +147,7 @@ final class RandomTopology {
             case 4 -> slots();
             case 5 -> new MaglevRule(keyHash(space()), pick(List.of(13, 251, 65_537, MaglevRule.MAX_TABLE)));
             case 2 -> RingRule.TOKENS.withMaxPoints(maxPoints());
-            case 6 ->
-                RingRule.TOKENS
-                        .withBoundary(Boundary.AT_OR_BEFORE)
-                        .withMaxPoints(maxPoints());
+            case 6 -> RingRule.TOKENS.withBoundary(Boundary.AT_OR_BEFORE).withMaxPoints(maxPoints());
             case 7 -> new JumpRule(keyHash(narrowSpace()));
             case 8 -> slotTable();
             default -> ring();
@@ -279,7 +276,8 @@ final class RandomTopology {
         return ring.withBoundary(pick(List.of(Boundary.values())))
                 .withTie(pick(List.of(Tie.values())))
                 .withKeyHash(keys.withPrefix(random.nextBoolean() ? "" : text())
-                        .withSigned(space.size().bitCount() == 1 && space.size().bitLength() > 1 && random.nextBoolean()))
+                        .withSigned(
+                                space.size().bitCount() == 1 && space.size().bitLength() > 1 && random.nextBoolean()))
                 .withTag(tag())
                 .withMaxPoints(maxPoints());
     }

@@ -84,7 +84,8 @@ class TopologyFormatTest {
         }
         assertThat(format).contains("`" + DialectFormat.FIELD + "`", "`" + Listing.ORDER + "`");
         assertThat(format).contains(names.stream().map(name -> "`" + name + "`").toList());
-        Stream<Object[]> words = Stream.of(WeightCount.values(), RoundedPointCount.values(), Tie.values(), Boundary.values());
+        Stream<Object[]> words =
+                Stream.of(WeightCount.values(), RoundedPointCount.values(), Tie.values(), Boundary.values());
         assertThat(format)
                 .contains(
                         words.flatMap(Stream::of).map(word -> "`" + word + "`").toList());
