@@ -18,7 +18,8 @@ import java.util.TreeMap;
  * What a change of the topology moves: which keys get another owner, from which node to which.
  *
  * <p>A movement is exact ({@link #between}), expected by theory ({@link #expected}), or counted over the user's keys
- * ({@link #counting}). {@link #bestMethod} tells which of them is possible, and {@link #of} chooses. The package {@link
+ * ({@link #counting}). {@link #bestMethod} tells which of them is possible, and {@link #of} chooses one of the first two.
+ * The package {@link
  * dev.clockwise.movement} computes the flows.
  *
  * <p>Nodes are the same when their ids are. Keys that move between {@linkplain #isUnchanged unchanged} nodes are {@link

@@ -14,12 +14,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Many threads look keys up while one publishes topologies by a volatile write. What is asserted holds in every
  * interleaving.
  */
+@Tag("long")
 class LookupDuringUpdatesTest {
 
     private static final int THREADS = 8;

@@ -49,7 +49,7 @@ class ImportCommandTest {
                         EXAMPLE
                                 + ":7: warning: auto_eject_hosts: true was left out: while a server is ejected,"
                                 + " twemproxy"
-                                + " places its keys over the others, and these get other points too",
+                                + " places its keys over the others; for a cache, see policy: reroute in docs/server-document.md",
                         EXAMPLE + ":2: note: left out, and not known to move keys: listen (line 3), redis"
                                 + " (line 11), server_failure_limit (line 9), server_retry_timeout (line 8), timeout"
                                 + " (line 10)");

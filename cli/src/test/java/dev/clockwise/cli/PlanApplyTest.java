@@ -61,6 +61,31 @@ class PlanApplyTest {
     }
 
     @Test
+    void theCopyReplacesNoOtherFile() throws IOException {
+        Path other = Files.writeString(folder.resolve("other"), "precious");
+        Files.createSymbolicLink(folder.resolve("t.yaml.epoch-4"), other);
+        CommandRun run = apply("-t " + file("# secret\n" + TWO) + " --add c");
+        assertThat(other).hasContent("precious");
+        assertThat(Path.of(
+                        run.text().replaceFirst("(?s).*the old text is in ", "").strip()))
+                .hasContent("# secret\n" + TWO);
+    }
+
+    @Test
+    void theLockFollowsNoLink() throws IOException {
+        Files.createSymbolicLink(folder.resolve(".t.yaml.lock"), folder.resolve("other"));
+        assertRefused(apply("-t " + file(TWO) + " --add c"), ".t.yaml.lock");
+        assertThat(folder.resolve("other")).doesNotExist();
+    }
+
+    @Test
+    void aWeightThatJumpIgnoresIsTold() throws IOException {
+        assertThat(apply("-t " + file(TWO + "placement: { type: jump }") + " --weight a=3")
+                        .text())
+                .contains("jump ignores weights");
+    }
+
+    @Test
     void commentsSurviveInAHiddenCopy() throws IOException {
         Path old = folder.resolve("t.yaml.epoch-4");
         assertThat(apply("-t " + file("# call Ana first\n" + TWO) + " --add c").text())
@@ -109,7 +134,7 @@ class PlanApplyTest {
         Path second = Files.writeString(folder.resolve("second.yaml"), next.replace("b", "d"));
         assertThat(apply(file + " " + first).code()).isZero();
         assertThat(apply(file + " " + first).text()).contains("nothing to apply");
-        assertRefused(apply(file + " " + second), "AFTER must have epoch 6");
+        assertRefused(apply(file + " " + second), "the second document must have epoch 6");
         assertThat(TopologyDocument.read(file)).isEqualTo(TopologyDocument.read(first));
     }
 

@@ -342,9 +342,11 @@ class ReadmeTest {
     void theLinksLeadToFiles() throws IOException {
         Path root = ExampleFiles.root();
         List<Path> targets = new ArrayList<>();
-        try (Stream<Path> files = Stream.concat(Files.list(root), Files.walk(root.resolve("docs")))) {
-            for (Path page :
-                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        try (Stream<Path> top = Files.list(root);
+                Stream<Path> docs = Files.walk(root.resolve("docs"))) {
+            for (Path page : Stream.concat(top, docs)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList()) {
                 LINK.matcher(Files.readString(page))
                         .results()
                         .forEach(link -> targets.add(page.resolveSibling(link.group(1))));

@@ -6,11 +6,11 @@
  *   <li>{@code RingRule} sorts {@code RingPoints} into {@code RingArcs}. {@code ArcIndex.ownerAt} finds the owner.
  *   <li>{@code SlotsRule} and {@code SlotTableRule} fill {@code Slots}, an array of owners.
  *   <li>{@code ModuloRule}, {@code MaglevRule} and {@code TableRule} take a remainder: {@code Residues}.
- *   <li>{@code RendezvousRule} ranks nodes by {@code Scores}; {@code JumpRule}, {@code RankedRule} and {@code
- *       KeyedRule} rank them by a {@code Ranking}.
+ *   <li>{@code RendezvousRule} ranks nodes by {@code Scores}; {@code JumpRule} and {@code RankedRule} by a {@code Ranking}.
  * </ul>
  *
- * <p>{@code ActiveNodes.choose} makes the preference list. {@code Walk} names its steps for an explanation.
+ * <p>Only a {@code KeyedRule} has no positions: {@code KeyedPlacement.owner} ranks nodes by the whole key.
+ * {@code ActiveNodes.choose} makes the preference list. {@code Walk} names its steps for an explanation.
  */
 @NullMarked
 package dev.clockwise.placement;

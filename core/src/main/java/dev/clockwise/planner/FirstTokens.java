@@ -28,8 +28,8 @@ final class FirstTokens {
     private FirstTokens() {}
 
     /** A ring of these active nodes, with about so many tokens. */
-    static RingArcs of(List<Node> nodes, BigInteger space, int tokens) {
-        RingArcs ring = new RingArcs(space);
+    static DraftRing of(List<Node> nodes, BigInteger space, int tokens) {
+        DraftRing ring = new DraftRing(space);
         if (nodes.isEmpty()) {
             return ring;
         }

@@ -2,7 +2,7 @@ package dev.clockwise.planner;
 
 import static java.math.BigInteger.ZERO;
 
-import dev.clockwise.planner.RingArcs.OwnedArc;
+import dev.clockwise.planner.DraftRing.OwnedArc;
 import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +17,7 @@ final class GreedyPass {
     private static final Comparator<Holding> EMPTIEST_FIRST =
             Comparator.comparing(Holding::fullness).thenComparing(Holding::id);
 
-    private final RingArcs ring;
+    private final DraftRing ring;
     private final Map<String, Holding> holdings = new TreeMap<>();
     private final int tokens;
     private final BigInteger usualLength;
@@ -26,7 +26,7 @@ final class GreedyPass {
     private BigInteger surplus;
 
     /** A pass that aims at so many tokens. */
-    GreedyPass(RingArcs ring, List<Holding> nodes, int tokens) {
+    GreedyPass(DraftRing ring, List<Holding> nodes, int tokens) {
         this.ring = ring;
         this.tokens = tokens;
         nodes.forEach(node -> holdings.put(node.id(), node));
@@ -38,7 +38,7 @@ final class GreedyPass {
         holdings.values().stream()
                 .filter(node -> node.excess().signum() > 0)
                 .flatMap(node -> ring.ownedBy(node.id()).stream())
-                .sorted(RingArcs.SHORTEST_FIRST)
+                .sorted(DraftRing.SHORTEST_FIRST)
                 .toList()
                 .forEach(this::offerToNeighbours);
         PriorityQueue<Holding> givers = new PriorityQueue<>(EMPTIEST_FIRST.reversed());

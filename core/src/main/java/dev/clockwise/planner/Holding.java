@@ -6,7 +6,7 @@ import static java.math.BigInteger.ZERO;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import dev.clockwise.planner.RingArcs.OwnedArc;
+import dev.clockwise.planner.DraftRing.OwnedArc;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.function.Function;
 record Holding(String id, BigInteger owned, BigInteger ideal, BigInteger least, BigInteger most) {
 
     /** The holdings of the nodes of both topologies. */
-    static List<Holding> of(RingArcs ring, Topology before, Topology wanted, Share tolerance) {
+    static List<Holding> of(DraftRing ring, Topology before, Topology wanted, Share tolerance) {
         List<Node> nodes = new ArrayList<>(wanted.nodes());
         before.nodes().stream()
                 .filter(node -> wanted.node(node.id()).isEmpty())
@@ -45,7 +45,7 @@ record Holding(String id, BigInteger owned, BigInteger ideal, BigInteger least, 
         return possible ? oneWay : free;
     }
 
-    private static Holding of(RingArcs ring, Node node, BigInteger weights, Share tolerance) {
+    private static Holding of(DraftRing ring, Node node, BigInteger weights, Share tolerance) {
         BigInteger owned = sum(List.copyOf(ring.ownedBy(node.id())), OwnedArc::length);
         if (!node.isActive()) {
             return new Holding(node.id(), owned, ZERO, ZERO, ZERO);

@@ -52,7 +52,7 @@ public final class TokenPlanner implements Planner {
             throw new IllegalArgumentException("the topology must be placed by " + rule + " (was by " + wanted.rule()
                     + "): change the rule first; nothing was planned");
         }
-        RingArcs ring = ring(Placement.of(before), wanted, rule);
+        DraftRing ring = ring(Placement.of(before), wanted, rule);
         List<Node> nodes = wanted.nodes().stream()
                 .map(node -> node.withPoints(ring.tokens(node.id())))
                 .toList();
@@ -68,10 +68,10 @@ public final class TokenPlanner implements Planner {
                 + "): change the rule, or start from a topology without nodes; nothing was planned");
     }
 
-    private static RingArcs ring(Placement before, Topology wanted, RingRule rule) {
+    private static DraftRing ring(Placement before, Topology wanted, RingRule rule) {
         List<Node> active = wanted.nodes().stream().filter(Node::isActive).toList();
         int tokens = TOKENS_PER_NODE * active.size();
-        RingArcs ring = RingArcs.of((Arcs) before.ownership());
+        DraftRing ring = DraftRing.of((Arcs) before.ownership());
         if (active.stream().allMatch(node -> ring.ownedBy(node.id()).isEmpty())) {
             return FirstTokens.of(active, ring.space(), tokens);
         }

@@ -18,6 +18,7 @@ import dev.clockwise.testkit.Property;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Movement and balance against counting every value of the key hash, in spaces that the number of values fills evenly,
  * unevenly, or not at all.
  */
+@Tag("long")
 class ExhaustiveMovementTest {
 
     @ParameterizedTest

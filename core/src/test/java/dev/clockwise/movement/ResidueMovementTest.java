@@ -23,9 +23,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Movement to and from placements by residues, in spaces too large to ask every position. */
+@Tag("long")
 class ResidueMovementTest {
 
     private static Placement place(PlacementRule rule, List<Node> nodes) {

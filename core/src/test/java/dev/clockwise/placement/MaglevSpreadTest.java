@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How even maglev is, and what its changes move needlessly, over many sets of ids. */
+@Tag("long")
 class MaglevSpreadTest {
 
     private static final int SEEDS = 200;

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.hipparchus.distribution.continuous.UniformRealDistribution;
 import org.hipparchus.stat.inference.GTest;
 import org.hipparchus.stat.inference.KolmogorovSmirnovTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * <p>The chance that any of these tests rejects perfect chance is {@value #ALPHA}, split evenly over all
  * {@value #TESTS} statistical tests of this class (Bonferroni). Inputs are fixed, so a verdict never changes by itself.
  */
+@Tag("long")
 class RendezvousSpreadTest {
 
     private static final double ALPHA = 0.001;

@@ -8,12 +8,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * How even the quotas of planned tables are after joins, leaves and weight changes, over 200 seeds: max/mean of shares.
  */
+@Tag("long")
 class SlotEvennessTest {
 
     private static final int SEEDS = 200;

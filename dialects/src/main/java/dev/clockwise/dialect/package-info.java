@@ -1,6 +1,7 @@
 /**
  * How other systems place keys. {@link dev.clockwise.dialect.Dialects} lists the dialects, and {@link
- * dev.clockwise.dialect.Adoption} leaves one without moving a key. Each system has a class of its name. The other classes
+ * dev.clockwise.dialect.Adoption} leaves one without moving a key. Each system has a class of its name;
+ * small clients share the class of their language, such as {@code Python}. The other classes
  * are parts of rules, such as {@code …Points} of rings and {@code …Fill} of tables. To add a dialect:
  *
  * <ol>

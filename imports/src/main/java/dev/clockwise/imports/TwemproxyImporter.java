@@ -120,7 +120,7 @@ final class TwemproxyImporter {
             pool.warn(
                     value.place(),
                     "auto_eject_hosts: true was left out: while a server is ejected, twemproxy places its keys over the"
-                            + " others, and these get other points too");
+                            + " others; for a cache, see policy: reroute in docs/server-document.md");
         } else {
             pool.ignore(value.place(), "auto_eject_hosts");
         }

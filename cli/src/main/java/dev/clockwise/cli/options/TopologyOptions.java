@@ -260,7 +260,7 @@ public final class TopologyOptions {
     public static NamedTopology readFile(Path file) {
         String name = file.toString();
         if (name.matches("(?s)(zk|etcd):/.*")) {
-            throw new Fault("topology " + name + " is not a file: agreement stores are not supported, name a file");
+            throw new Fault("topology " + name + " is not a file: ZooKeeper and etcd are not supported, name a file");
         }
         try {
             return new NamedTopology(name, TopologyDocument.read(file));

@@ -2,14 +2,16 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.file.FileTopologySource;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -60,7 +62,7 @@ final class ApplyOptions {
             throw refused("--apply needs a node with a weight above 0 (none would be left): keep one, or add one");
         }
         if (!isSame(before, after) && after.epoch() - 1 != before.epoch()) {
-            throw refused("AFTER must have epoch " + before.nextEpoch() + " to follow " + file + " (was "
+            throw refused("the second document must have epoch " + before.nextEpoch() + " to follow " + file + " (was "
                     + after.epoch() + "): make sure that it undoes no newer change, then set that epoch");
         }
     }
@@ -82,21 +84,54 @@ final class ApplyOptions {
                 done.accept("nothing to apply: " + file + " stays at epoch " + before.epoch());
                 return;
             }
-            Path old = file.resolveSibling(file.getFileName() + ".epoch-" + before.epoch());
-            String text = new String(DocumentFile.read(file), StandardCharsets.UTF_8);
-            try (FileTarget copy = COMMENT.matcher(text).find() ? new FileTarget(old, true) : null) {
+            String owners = owners(file);
+            Path copy = copyIfCommented(file, before.epoch());
+            try {
                 source.propose(before.epoch(), after).toCompletableFuture().join();
-                done.accept("applied: " + file + " is now at epoch " + after.epoch());
+            } catch (CompletionException e) {
                 if (copy != null) {
-                    copy.write(text);
-                    copy.commit();
-                    done.accept("note: the new file has no comments; the old text is in " + old);
+                    Files.delete(copy);
                 }
+                throw e;
             }
+            done.accept("applied: " + file + " is now at epoch " + after.epoch());
+            if (copy != null) {
+                done.accept("note: the new file has no comments; the old text is in " + copy);
+            }
+            if (!owners(file).equals(owners)) {
+                done.accept("note: the file now belongs to " + owners(file) + " (was " + owners
+                        + "): check that your routers can read it");
+            }
+        } catch (IOException e) {
+            throw new Fault(
+                    "--apply could not use the folder of " + file + " (" + e.getMessage()
+                            + "): check its rights and free space",
+                    e);
         } catch (CompletionException e) {
             throw new Fault(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
         }
+    }
+
+    /** Keeps a text with comments in a new file that only the user can read. It never replaces a file or follows a link. */
+    private static @Nullable Path copyIfCommented(Path file, long epoch) throws IOException {
+        byte[] text = DocumentFile.read(file);
+        if (!COMMENT.matcher(new String(text, StandardCharsets.UTF_8)).find()) {
+            return null;
+        }
+        String name = file.getFileName() + ".epoch-" + epoch;
+        Path copy = Files.write(Files.createTempFile(file.resolveSibling("."), name + "-", ""), text);
+        try {
+            return Files.move(copy, file.resolveSibling(name));
+        } catch (FileAlreadyExistsException e) {
+            return copy;
+        }
+    }
+
+    /** User and group. Only root can keep them for a file of somebody else. */
+    private static String owners(Path file) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        return view == null ? "" : view.getOwner() + ":" + view.readAttributes().group();
     }
 
     private static boolean isSame(Topology before, Topology after) {

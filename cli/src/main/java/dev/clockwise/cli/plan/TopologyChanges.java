@@ -5,6 +5,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Change;
+import dev.clockwise.placement.JumpRule;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.PublicAddress;
 import dev.clockwise.topology.text.Wording;
@@ -131,6 +132,15 @@ final class TopologyChanges {
             lines.add("… and " + Wording.plural(listed.size() - LISTED, "more change"));
         }
         leftOut(lines);
+        if (after.rule() instanceof JumpRule
+                && after.nodes().stream()
+                                .filter(Node::isActive)
+                                .map(Node::weight)
+                                .distinct()
+                                .count()
+                        > 1) {
+            lines.add("note: jump ignores weights; slots and ring follow them");
+        }
         if (written && byOptions) {
             unaddressed(lines);
         }

@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** What an admin tells while a node is down and another stands in for it. */
+@Tag("long")
 class AdminStandInTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

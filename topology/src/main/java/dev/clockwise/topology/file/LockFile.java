@@ -2,6 +2,8 @@ package dev.clockwise.topology.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -72,8 +74,12 @@ final class LockFile implements AutoCloseable {
 
     /** Who may write the target may lock it, whoever made the lock file. */
     private static FileChannel open(Path path, Path target) throws IOException {
+        if (Files.isSymbolicLink(path)) {
+            throw new IOException("its lock " + path + " is a link");
+        }
         boolean isNew = !path.toFile().exists();
-        FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel =
+                FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         if (isNew) {
             FileRights.copy(target, path);
         }

@@ -9,9 +9,11 @@ import dev.clockwise.placement.RingRule;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many points nodes can name. */
+@Tag("long")
 class PointLimitsTest {
 
     private static final String OF_ONE = " of node \"0\" must be at most 1000000 in number (was 1000001): name fewer";

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /** The arcs of a ring while they are cut and handed over. Neighbours of one owner are joined. For one thread. */
-final class RingArcs {
+final class DraftRing {
 
     /** The {@code length} positions up to and including {@code end}, which is the owner's token. */
     record OwnedArc(BigInteger end, BigInteger length, String owner) {}
@@ -26,12 +26,12 @@ final class RingArcs {
     private final Map<String, NavigableSet<OwnedArc>> byOwner = new HashMap<>();
 
     /** A ring of so many positions, without arcs. */
-    RingArcs(BigInteger space) {
+    DraftRing(BigInteger space) {
         this.space = space;
     }
 
-    static RingArcs of(Arcs arcs) {
-        RingArcs ring = new RingArcs(arcs.space().size());
+    static DraftRing of(Arcs arcs) {
+        DraftRing ring = new DraftRing(arcs.space().size());
         BigInteger last = BigInteger.ONE.negate();
         for (int cell = 0; cell < arcs.cells(); cell++) {
             BigInteger end = arcs.end(cell).toBigInteger();
