@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.clockwise.wire.Limits;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Any bytes at all as requests, by Jazzer. The tests replay the inputs beside this class in the resources; {@code
  * ./verify --long} looks for more.
  */
+@Tag("long")
 class RequestFuzzTest {
 
     private static final Limits LIMITS = new Limits(1 << 12, 64, 8, 1 << 8);
