@@ -2,7 +2,7 @@ package dev.clockwise.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.RedisConnection;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ class RedisClusterSlotTest {
         BitSet slots = new BitSet();
         int parts = 0;
         try (RedisServer server = RedisServer.start("--cluster-enabled", "yes");
-                RedisConnection connection = server.connect()) {
+                Talk connection = server.connect()) {
             for (int done = 0; done < KEYS; done += AT_ONCE) {
                 List<byte[]> keys = keys(random);
                 List<Long> answers = ask(connection, keys);
@@ -49,9 +49,9 @@ class RedisClusterSlotTest {
         assertThat(slots.cardinality()).as("slots met").isGreaterThan(16_000);
     }
 
-    private static List<Long> ask(RedisConnection connection, List<byte[]> keys) throws IOException {
+    private static List<Long> ask(Talk connection, List<byte[]> keys) throws IOException {
         for (byte[] key : keys) {
-            connection.send(ascii("CLUSTER"), ascii("KEYSLOT"), key);
+            connection.send(Talk.request(ascii("CLUSTER"), ascii("KEYSLOT"), key));
         }
         List<Long> answers = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {

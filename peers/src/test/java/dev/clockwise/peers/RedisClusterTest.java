@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Position;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.Property;
-import dev.clockwise.testkit.RedisConnection;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ class RedisClusterTest {
             for (int i = 0; i < SERVERS; i++) {
                 running.add(RedisServer.start("--cluster-enabled", "yes"));
             }
-            try (RedisConnection connection = running.get(0).connect()) {
+            try (Talk connection = running.get(0).connect()) {
                 Property.check("redis-cluster", TOPOLOGIES, random -> {
                     Draw draw = new Draw(random);
                     List<Server> masters = draw.listed(running.subList(0, draw.from(LEAST, SERVERS)).stream()
@@ -70,7 +70,7 @@ class RedisClusterTest {
         }
     }
 
-    private static void compare(Draw draw, List<Server> masters, RedisConnection connection) {
+    private static void compare(Draw draw, List<Server> masters, Talk connection) {
         List<String> keys = draw.keys(KEYS);
         try {
             String plan = planned(masters);
@@ -91,7 +91,7 @@ class RedisClusterTest {
         }
     }
 
-    private static List<Long> slots(RedisConnection connection, List<String> keys) throws IOException {
+    private static List<Long> slots(Talk connection, List<String> keys) throws IOException {
         for (String key : keys) {
             connection.send("CLUSTER", "KEYSLOT", key);
         }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Topology;
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
 import java.io.IOException;
@@ -80,7 +80,7 @@ class CasesTest {
 
     private void assertNobodyElseHolds(String key) throws IOException {
         for (int i = 1; i < 3; i++) {
-            try (Talk node = Talk.to(nodes.get(i))) {
+            try (Talk node = new Talk(nodes.get(i).address().getPort())) {
                 assertThat(node.ask("EXISTS " + key)).isEqualTo(":0\r\n");
             }
         }

@@ -3,7 +3,7 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

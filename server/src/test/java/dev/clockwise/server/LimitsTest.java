@@ -2,7 +2,7 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.IdleClients;

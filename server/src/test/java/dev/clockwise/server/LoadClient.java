@@ -2,7 +2,7 @@ package dev.clockwise.server;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.front.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.NodeState;
@@ -74,7 +74,7 @@ class NodesTest {
     @Test
     void aNodeThatIsFencedAboveTheTopologyIsNotServedUntilTheTopologyIsThere() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start()) {
-            try (Talk direct = Talk.to(node)) {
+            try (Talk direct = new Talk(node.address().getPort())) {
                 assertThat(direct.ask("SET " + Fence.KEY + " 7")).isEqualTo("+OK\r\n");
             }
             try (TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(node)));
@@ -91,7 +91,7 @@ class NodesTest {
     @Test
     void aFenceThatIsNoNumberLetsNobodyIn() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start()) {
-            try (Talk direct = Talk.to(node)) {
+            try (Talk direct = new Talk(node.address().getPort())) {
                 assertThat(direct.ask("RPUSH " + Fence.KEY + " 7")).isEqualTo(":1\r\n");
             }
             try (TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(node)));
@@ -147,7 +147,7 @@ class NodesTest {
         try (EmbeddedNode one = EmbeddedNode.start();
                 EmbeddedNode two = EmbeddedNode.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one)));
-                Talk direct = Talk.to(two)) {
+                Talk direct = new Talk(two.address().getPort())) {
             fleet.change(fleet.topology().plus(TestFleet.node('b', TestFleet.port(two))));
             String list = direct.ask("CLIENT LIST");
             assertThat(list.lines().filter(line -> line.contains(" name=test/")))
@@ -163,7 +163,7 @@ class NodesTest {
                 EmbeddedNode two = EmbeddedNode.start();
                 ScriptedNode silent = new ScriptedNode((connection, command) -> null);
                 TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one)));
-                Talk direct = Talk.to(two)) {
+                Talk direct = new Talk(two.address().getPort())) {
             Topology more = fleet.topology().plus(TestFleet.node('b', TestFleet.port(two)));
             Topology behind = more.plus(TestFleet.node('c', silent.port()));
             fleet.begin(behind);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -82,7 +82,7 @@ class RoutedCommandsTest {
             client.ask("SET k" + i + " v");
         }
         for (int n = 0; n < 3; n++) {
-            try (Talk node = Talk.to(nodes.get(n))) {
+            try (Talk node = new Talk(nodes.get(n).address().getPort())) {
                 for (int i = 0; i < 100; i++) {
                     boolean owns = owner("k" + i).equals(String.valueOf((char) ('a' + n)));
                     assertThat(node.ask("EXISTS k" + i)).isEqualTo(owns ? ":1\r\n" : ":0\r\n");
@@ -327,7 +327,7 @@ class RoutedCommandsTest {
         fleet.change(before.plus(TestFleet.node('d', TestFleet.port(joiner))));
         String d = keyOf("d");
         assertThat(client.ask("SET " + d + " here")).isEqualTo("+OK\r\n");
-        try (Talk node = Talk.to(joiner)) {
+        try (Talk node = new Talk(joiner.address().getPort())) {
             assertThat(node.ask("GET " + d)).isEqualTo("$4\r\nhere\r\n");
         }
         fleet.change(fleet.topology().minus("d"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,7 +87,7 @@ class RoutedPubSubTest {
             assertThat(next(client)).isEqualTo(array("message", channel, "hello"));
         }
         for (int i = 0; i < 3; i++) {
-            try (Talk node = Talk.to(nodes.get(i))) {
+            try (Talk node = new Talk(nodes.get(i).address().getPort())) {
                 assertThat(node.ask("PUBSUB CHANNELS"))
                         .isEqualTo(array(List.of(a, b, c).get(i)));
             }
@@ -260,7 +260,7 @@ class RoutedPubSubTest {
                 assertThat(next(client)).isEqualTo(array("message", "c" + i, "" + round));
             }
         }
-        try (Talk node = Talk.to(fresh)) {
+        try (Talk node = new Talk(fresh.address().getPort())) {
             assertThat(node.ask("PUBSUB NUMSUB " + moved.get(0))).isEqualTo(array(moved.get(0), ":1"));
         }
     }

@@ -3,7 +3,7 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.document.DocumentException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package dev.clockwise.server;
 
 import dev.clockwise.Topology;
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.server.front.Refusal;

@@ -3,7 +3,7 @@ package dev.clockwise.server;
 import static dev.clockwise.server.TaughtNode.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.testkit.RedisServer;
 import java.nio.charset.StandardCharsets;

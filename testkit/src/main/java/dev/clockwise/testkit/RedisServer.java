@@ -69,7 +69,7 @@ public final class RedisServer implements AutoCloseable {
 
     /** Whether what answers at the port is this very process. */
     private boolean answers() throws IOException {
-        try (RedisConnection connection = connect()) {
+        try (Talk connection = connect()) {
             connection.send("INFO", "server");
             String facts = new String(connection.readBytes(), StandardCharsets.UTF_8);
             return facts.contains("\nprocess_id:" + process().pid() + "\r\n");
@@ -115,8 +115,8 @@ public final class RedisServer implements AutoCloseable {
      * @return the connection, which the caller closes
      * @throws IOException when the server has ended
      */
-    public RedisConnection connect() throws IOException {
-        return new RedisConnection(port);
+    public Talk connect() throws IOException {
+        return new Talk(port);
     }
 
     /**

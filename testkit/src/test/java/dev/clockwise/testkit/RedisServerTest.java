@@ -15,9 +15,9 @@ class RedisServerTest {
     void answersUntilItIsClosed() throws Exception {
         RedisServer server = RedisServer.start();
         try (server;
-                RedisConnection connection = server.connect()) {
+                Talk connection = server.connect()) {
             byte[] binary = {0, '\r', '\n', (byte) 0xff};
-            connection.send("ECHO".getBytes(StandardCharsets.US_ASCII), binary);
+            connection.send(Talk.request("ECHO".getBytes(StandardCharsets.US_ASCII), binary));
             connection.send("SETBIT", "k", "0", "1");
             connection.send("STRLEN", "k");
             assertThat(connection.readBytes()).isEqualTo(binary);
@@ -65,7 +65,7 @@ class RedisServerTest {
         try (RedisServer server = RedisServer.start()) {
             assertError(server, "the reply is \"-ERR unknown command 'NOSUCH', with args beginning with: \"", "NOSUCH");
             assertError(server, "the reply is \"$-1\" where one that begins with : was expected", "GET", "absent");
-            try (RedisConnection connection = server.connect()) {
+            try (Talk connection = server.connect()) {
                 connection.send("GET", "absent");
                 assertThatIOException()
                         .isThrownBy(connection::readBytes)
@@ -80,7 +80,7 @@ class RedisServerTest {
     }
 
     private static void assertError(RedisServer server, String message, String... words) throws IOException {
-        try (RedisConnection connection = server.connect()) {
+        try (Talk connection = server.connect()) {
             connection.send(words);
             assertThatIOException().isThrownBy(connection::readNumber).withMessageStartingWith(message);
         }

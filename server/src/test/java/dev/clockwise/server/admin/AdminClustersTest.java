@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.Server;
 import dev.clockwise.server.document.ServerDocument;
 import java.io.IOException;

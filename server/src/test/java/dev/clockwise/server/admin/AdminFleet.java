@@ -2,7 +2,7 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.FleetOptions;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -142,7 +142,7 @@ class AdminTest {
             client.ask("SET".getBytes(StandardCharsets.US_ASCII), bytes, new byte[] {'1'});
         }
         for (EmbeddedNode node : nodes) {
-            try (Talk direct = Talk.to(node)) {
+            try (Talk direct = new Talk(node.address().getPort())) {
                 if (node.name().equals("b")) {
                     direct.ask("AUTH " + SECRET);
                 }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.embedded.EmbeddedNode;
-import dev.clockwise.embedded.Talk;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.clockwise.embedded;
+package dev.clockwise.server;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
  * Commands that belong together, as forms with places for what is drawn: K is a key of the family, V a value, I a whole
  * number, N a small one, F a number with decimals, X a field or member, P a pattern, T a time to live, A a time to come.
  */
-public enum Family {
+enum Family {
     KEYS(
             "set K V",
             "del K",
