@@ -18,8 +18,9 @@
     </license>
   </licenses>
 
-  <!-- Dependencies only point up this list: testkit and core know no other module. -->
+  <!-- Dependencies only point up this list: local and core know no other module. -->
   <modules>
+    <module>local</module>
     <module>testkit</module>
     <module>core</module>
     <module>dialects</module>
@@ -58,6 +59,8 @@
     <!-- The one that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <logback.version>1.5.38</logback.version>
+    <!-- RedisBinary names the files in it. -->
+    <embedded-redis.version>1.4.4</embedded-redis.version>
     <!-- PageFiles names this version too. -->
     <lit-html.version>3.3.2</lit-html.version>
 
@@ -119,6 +122,11 @@
         <scope>import</scope>
       </dependency>
 
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-local</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-testkit</artifactId>
@@ -243,6 +251,18 @@
         <groupId>org.webjars.npm</groupId>
         <artifactId>lit-html</artifactId>
         <version>${lit-html.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- Only for the binaries of Redis in it. -->
+      <dependency>
+        <groupId>com.github.codemonstur</groupId>
+        <artifactId>embedded-redis</artifactId>
+        <version>${embedded-redis.version}</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>

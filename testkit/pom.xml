@@ -14,6 +14,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-local</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>

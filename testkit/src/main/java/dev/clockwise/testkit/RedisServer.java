@@ -1,19 +1,21 @@
 package dev.clockwise.testkit;
 
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.local.RedisBinary;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A real Redis server of a test: on the loopback address, at a free port, with a directory of its own, and without
- * persistence.
+ * A real Redis server of a test: a {@link LocalRedis} that may also be a node of a Redis Cluster.
  *
- * <p>It runs from {@link #start} to {@link #close}, and at the longest until this JVM exits, unless the JVM is killed.
- * The peer is {@code redis-server}. Safe for use by several threads.
+ * <p>No Redis needs to be installed. {@code CLOCKWISE_REDIS} picks the program, as {@link RedisBinary#chosen()} tells. Safe for
+ * use by several threads.
  */
 public final class RedisServer implements AutoCloseable {
     private static final int ATTEMPTS = 5;
@@ -21,58 +23,63 @@ public final class RedisServer implements AutoCloseable {
     /** The port of the bus of a cluster is that of the server and this. */
     private static final int BUS = 10_000;
 
-    private final RunningPeer peer;
-    private final int port;
+    private final LocalRedis redis;
 
-    private RedisServer() throws IOException {
-        peer = new RunningPeer("redis-server");
-        port = freePort();
+    private RedisServer(LocalRedis redis) {
+        this.redis = redis;
     }
 
     /**
-     * Starts a server and waits until it answers; skips or fails the calling test where the peer is missing, as {@link
-     * Peer#require} tells.
+     * Starts a server at a free port, and waits until it accepts connections.
      *
      * @param options options as on the command line of {@code redis-server}, such as {@code --cluster-enabled yes}
      * @return the running server
-     * @throws IOException when it ends, or does not answer within 30 seconds; the message has its log
+     * @throws IOException when it does not start; the message has the end of its log
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static RedisServer start(String... options) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            RedisServer server = new RedisServer();
-            boolean runs = false;
             try {
-                server.start(List.of(options));
-                runs = true;
-                return server;
-            } catch (IOException failure) {
-                /* Another program took the port between the look for a free one and the start. */
-                if (attempt == ATTEMPTS || !String.valueOf(failure.getMessage()).contains("Address already in use")) {
-                    throw failure;
-                }
-            } finally {
-                if (!runs) {
-                    server.close();
+                return start(freePort(), options);
+            } catch (BindException takenMeanwhile) {
+                if (attempt == ATTEMPTS) {
+                    throw takenMeanwhile;
                 }
             }
         }
     }
 
-    private void start(List<String> options) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of("--port", "" + port, "--bind", "127.0.0.1"));
-        arguments.addAll(List.of("--dir", directory().toString()));
-        arguments.addAll(List.of("--save", "", "--appendonly", "no", "--daemonize", "no"));
-        arguments.addAll(options);
-        peer.start(this::answers, arguments);
+    /**
+     * Starts a server at a chosen port, such as the port of one that was closed.
+     *
+     * @param port the port
+     * @param options as on the command line; {@code --enable-debug-command} is dropped before 7.0, where DEBUG always works
+     * @return the running server
+     * @throws IOException when it does not start; the message has the end of its log
+     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     */
+    public static RedisServer start(int port, String... options) throws IOException, InterruptedException {
+        List<String> known = new ArrayList<>(List.of(options));
+        int debug = known.indexOf("--enable-debug-command");
+        if (debug >= 0 && !version().isAtLeast(7, 0)) {
+            known.subList(debug, debug + 2).clear();
+        }
+        return new RedisServer(LocalRedis.start(port, known.toArray(String[]::new)));
     }
 
-    /** Whether what answers at the port is this very process. */
-    private boolean answers() throws IOException {
-        try (Talk connection = connect()) {
-            connection.send("INFO", "server");
-            String facts = new String(connection.readBytes(), StandardCharsets.UTF_8);
-            return facts.contains("\nprocess_id:" + process().pid() + "\r\n");
+    /**
+     * What all servers of this JVM run. A test asks, for example, {@code RedisServer.version().isAtLeast(7, 0)}.
+     *
+     * @return the product, its version and its file
+     */
+    public static RedisBinary version() {
+        try {
+            return RedisBinary.chosen();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
         }
     }
 
@@ -97,7 +104,7 @@ public final class RedisServer implements AutoCloseable {
     }
 
     Path directory() {
-        return peer.directory();
+        return redis.directory();
     }
 
     /**
@@ -106,7 +113,7 @@ public final class RedisServer implements AutoCloseable {
      * @return the port
      */
     public int port() {
-        return port;
+        return redis.port();
     }
 
     /**
@@ -116,7 +123,7 @@ public final class RedisServer implements AutoCloseable {
      * @throws IOException when the server has ended
      */
     public Talk connect() throws IOException {
-        return new Talk(port);
+        return new Talk(port());
     }
 
     /**
@@ -125,12 +132,12 @@ public final class RedisServer implements AutoCloseable {
      * @return its handle
      */
     public ProcessHandle process() {
-        return peer.process();
+        return redis.process();
     }
 
     /** Kills the server, waits for its end and removes its directory; does nothing the second time. */
     @Override
     public void close() throws IOException {
-        peer.close();
+        redis.close();
     }
 }

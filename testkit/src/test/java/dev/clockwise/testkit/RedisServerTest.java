@@ -50,12 +50,11 @@ class RedisServerTest {
 
     @Test
     void oneThatDoesNotStartSaysWhyAndLeavesNothing() {
-        Peer.named("redis-server").require();
         assertThatIOException()
                 .isThrownBy(() -> RedisServer.start("--no-such-option", "yes"))
                 .withMessageStartingWith("redis-server ended with 1: ")
                 .withMessageContaining("no-such-option");
-        assertThat(ProcessHandle.current().children().map(ProcessHandle::info).map(ProcessHandle.Info::command))
+        assertThat(ProcessHandle.current().descendants().map(ProcessHandle::info).map(ProcessHandle.Info::command))
                 .filteredOn(Optional::isPresent)
                 .noneMatch(command -> command.orElseThrow().contains("redis-server"));
     }
@@ -63,7 +62,7 @@ class RedisServerTest {
     @Test
     void anotherReplyThanExpectedIsAnError() throws Exception {
         try (RedisServer server = RedisServer.start()) {
-            assertError(server, "the reply is \"-ERR unknown command 'NOSUCH', with args beginning with: \"", "NOSUCH");
+            assertError(server, "the reply is \"-ERR unknown command ", "NOSUCH");
             assertError(server, "the reply is \"$-1\" where one that begins with : was expected", "GET", "absent");
             try (Talk connection = server.connect()) {
                 connection.send("GET", "absent");
