@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
@@ -32,16 +32,16 @@ class CasesTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final List<EmbeddedNode> nodes = new ArrayList<>();
+    private final List<RedisServer> nodes = new ArrayList<>();
     private final List<FaultProxy> proxies = new ArrayList<>();
     private TestFleet fleet;
     private Talk client;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            nodes.add(EmbeddedNode.start());
+            nodes.add(RedisServer.start());
             ports.add(reached(i).port());
         }
         fleet = TestFleet.of(folder, ports, Duration.ofMillis(300));
@@ -50,7 +50,7 @@ class CasesTest {
 
     /** A new way to a node, which has another port. */
     private FaultProxy reached(int node) throws IOException {
-        FaultProxy proxy = FaultProxy.start(TestFleet.port(nodes.get(node)));
+        FaultProxy proxy = FaultProxy.start(nodes.get(node).port());
         proxies.add(proxy);
         return proxy;
     }
@@ -60,7 +60,7 @@ class CasesTest {
         client.close();
         fleet.close();
         proxies.forEach(FaultProxy::close);
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
     }
 
     private String keyOf(String node) {
@@ -80,7 +80,7 @@ class CasesTest {
 
     private void assertNobodyElseHolds(String key) throws IOException {
         for (int i = 1; i < 3; i++) {
-            try (Talk node = new Talk(nodes.get(i).address().getPort())) {
+            try (Talk node = nodes.get(i).connect()) {
                 assertThat(node.ask("EXISTS " + key)).isEqualTo(":0\r\n");
             }
         }

@@ -45,15 +45,15 @@ class ClusterFieldsTest {
         return text.toString();
     }
 
-    private static int port(Site site, int cluster) {
+    private static int port(TestFleet site, int cluster) {
         return site.server().clusters().get(cluster).listener().address().getPort();
     }
 
-    private static FleetOptions options(Site site, int cluster) {
+    private static FleetOptions options(TestFleet site, int cluster) {
         return site.server().clusters().get(cluster).listener().fleet().options();
     }
 
-    private static String keyOf(Site site, String node) {
+    private static String keyOf(TestFleet site, String node) {
         for (int i = 0; ; i++) {
             Node owner = site.listener().fleet().view().placement().owner("k" + i);
             if (owner.id().equals(node)) {
@@ -62,7 +62,7 @@ class ClusterFieldsTest {
         }
     }
 
-    private static void awaitDown(Site site) {
+    private static void awaitDown(TestFleet site) {
         await().atMost(PATIENCE)
                 .until(() -> site.server().clusters().stream()
                         .allMatch(each ->
@@ -73,7 +73,7 @@ class ClusterFieldsTest {
     void policyAndTtlDecideWhatBecomesOfKeysOfANodeThatIsDown() throws Exception {
         try (RedisServer one = RedisServer.start();
                 RedisServer two = RedisServer.start();
-                Site site = new Site(
+                TestFleet site = TestFleet.ofDocument(
                         folder,
                         document(
                                 "topology.yaml, policy: reroute, reroute: { ttl: 2s }" + QUICK,
@@ -106,7 +106,7 @@ class ClusterFieldsTest {
         try (RedisServer checked = RedisServer.start();
                 RedisServer unchecked = RedisServer.start()) {
             topology("second.yaml", "redis://127.0.0.1:" + unchecked.port());
-            try (Site site = new Site(
+            try (TestFleet site = TestFleet.ofDocument(
                             folder,
                             document(
                                     "topology.yaml, checks: { period: 100ms, good: 4, bad: 5 }",
@@ -134,7 +134,7 @@ class ClusterFieldsTest {
     @Test
     void nodesAreWaitedForAsLongAsIsSaid() throws Exception {
         try (RedisServer redis = RedisServer.start();
-                Site site = new Site(
+                TestFleet site = TestFleet.ofDocument(
                         folder,
                         document(
                                 "topology.yaml, checks: { period: off }, timeouts: { connect: 400ms, reply: 300ms }",
@@ -143,7 +143,7 @@ class ClusterFieldsTest {
                 Talk hasty = new Talk(port(site, 0));
                 Talk patient = new Talk(port(site, 1))) {
             assertThat(hasty.ask("SET k v") + patient.ask("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
-            signal("STOP", redis);
+            redis.signal("STOP");
             try {
                 patient.send(Talk.request(Talk.words("GET k")));
                 assertThat(hasty.ask("GET k")).startsWith("-");
@@ -151,18 +151,12 @@ class ClusterFieldsTest {
                         .singleElement()
                         .satisfies(session -> assertThat(session.inFlight()).isEqualTo(1));
             } finally {
-                signal("CONT", redis);
+                redis.signal("CONT");
             }
             assertThat(patient.read()).asString().isEqualTo("$1\r\nv\r\n");
             assertThat(options(site, 0).nodes().connectTimeout()).isEqualTo(Duration.ofMillis(400));
             assertThat(options(site, 1).nodes().connectTimeout()).isEqualTo(Duration.ofSeconds(1));
         }
-    }
-
-    private static void signal(String name, RedisServer server) throws Exception {
-        Process kill =
-                new ProcessBuilder("kill", "-" + name, "" + server.process().pid()).start();
-        assertThat(kill.waitFor()).isZero();
     }
 
     @Test
@@ -191,7 +185,7 @@ class ClusterFieldsTest {
             topology("misnamed.yaml", "rediss://127.0.0.2:" + port);
             String trust = ", nodes: { tls: { ca: " + certificate + " } }";
             String other = ", nodes: { tls: { ca: " + FILES.resolve("other.crt") + " } }";
-            try (Site site = new Site(
+            try (TestFleet site = TestFleet.ofDocument(
                     folder,
                     document(
                             "tls.yaml" + trust,
@@ -212,7 +206,7 @@ class ClusterFieldsTest {
         }
     }
 
-    private static void assertRefused(Site site, int cluster, String why) throws IOException {
+    private static void assertRefused(TestFleet site, int cluster, String why) throws IOException {
         try (Talk talk = new Talk(port(site, cluster))) {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(talk.ask("GET k"))
@@ -224,7 +218,7 @@ class ClusterFieldsTest {
     @Test
     void certificatesOfNodesThatCannotBeReadStartNothing() throws IOException {
         Files.writeString(folder.resolve("none.crt"), "nothing");
-        assertThatThrownBy(() -> Site.of(folder, ", nodes: { tls: { ca: none.crt } }"))
+        assertThatThrownBy(() -> TestFleet.ofFields(folder, ", nodes: { tls: { ca: none.crt } }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.crt holds no certificates by which nodes can be trusted");
     }

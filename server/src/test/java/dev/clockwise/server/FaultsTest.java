@@ -156,15 +156,7 @@ class FaultsTest {
 
     @Test
     void stopped() throws Exception {
-        check("stopped", false, () -> signal("STOP"), () -> signal("CONT"));
-    }
-
-    private void signal(String name) throws IOException, InterruptedException {
-        String command = "kill -" + name + " " + first.process().pid();
-        int exit = new ProcessBuilder("sh", "-c", command).start().waitFor();
-        if (exit != 0) {
-            throw new IOException(command + " ended with " + exit);
-        }
+        check("stopped", false, () -> first.signal("STOP"), () -> first.signal("CONT"));
     }
 
     @Test

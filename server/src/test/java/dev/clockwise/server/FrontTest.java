@@ -31,8 +31,8 @@ class FrontTest {
     }
 
     @Test
-    void onlyAllowedNetworksAreServed() throws IOException {
-        try (Site site = Site.of(folder, ", allow: [10.0.0.0/8, 127.0.0.2]")) {
+    void onlyAllowedNetworksAreServed() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, ", allow: [10.0.0.0/8, 127.0.0.2]")) {
             try (Talk talk = site.talk()) {
                 assertThat(talk.isClosed()).isTrue();
             }
@@ -46,8 +46,8 @@ class FrontTest {
     }
 
     @Test
-    void oneClientTooManyIsRefusedUntilAnotherLeaves() throws IOException {
-        try (Site site = Site.of(folder, ", limits: { clients: 2 }");
+    void oneClientTooManyIsRefusedUntilAnotherLeaves() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, ", limits: { clients: 2 }");
                 Talk one = site.talk()) {
             try (Talk two = site.talk()) {
                 assertThat(one.ask("PING") + two.ask("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
@@ -67,8 +67,8 @@ class FrontTest {
     }
 
     @Test
-    void aFastClientIsReadLaterAndLosesNothing() throws IOException {
-        try (Site site = Site.of(folder, ", limits: { rate: 1000 }");
+    void aFastClientIsReadLaterAndLosesNothing() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, ", limits: { rate: 1000 }");
                 Talk talk = site.talk()) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             for (int i = 0; i < 500; i++) {
@@ -82,8 +82,8 @@ class FrontTest {
     }
 
     @Test
-    void anIdleClientIsClosed() throws IOException {
-        try (Site site = Site.of(folder, ", limits: { idle: 200ms }");
+    void anIdleClientIsClosed() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, ", limits: { idle: 200ms }");
                 Talk idle = site.talk()) {
             assertThat(idle.ask("PING")).isEqualTo("+PONG\r\n");
             assertThat(idle.isClosed()).isTrue();
@@ -93,7 +93,7 @@ class FrontTest {
 
     @Test
     void aRequestThatDoesNotBecomeWholeEnds() throws Exception {
-        try (Site site = Site.of(folder, ", limits: { frame: 300ms }");
+        try (TestFleet site = TestFleet.ofFields(folder, ", limits: { frame: 300ms }");
                 Talk slow = site.talk();
                 Talk steady = site.talk()) {
             slow.send(bytes("*2\r\n$3\r\nGET\r\n$10\r\n"));
@@ -107,7 +107,7 @@ class FrontTest {
 
     @Test
     void aByteNowAndThenDoesNotHelp() throws Exception {
-        try (Site site = Site.of(folder, ", limits: { frame: 300ms }");
+        try (TestFleet site = TestFleet.ofFields(folder, ", limits: { frame: 300ms }");
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
             OutputStream out = socket.getOutputStream();
             out.write(bytes("*2\r\n$3\r\nGET\r\n$100000\r\n"));
@@ -124,7 +124,7 @@ class FrontTest {
 
     @Test
     void aClientThatLeavesRepliesUnreadIsClosed() throws Exception {
-        try (Site site = Site.of(folder, ", limits: { output: 1MB, unread: 200ms }");
+        try (TestFleet site = TestFleet.ofFields(folder, ", limits: { output: 1MB, unread: 200ms }");
                 Talk talk = site.talk();
                 Talk lazy = site.talk()) {
             talk.send(Talk.request(bytes("SET"), bytes("large"), new byte[4 << 20]));
@@ -141,8 +141,8 @@ class FrontTest {
     }
 
     @Test
-    void aRequestOverTheLimitIsRefused() throws IOException {
-        try (Site site = Site.of(folder, ", limits: { request: 100KB }");
+    void aRequestOverTheLimitIsRefused() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, ", limits: { request: 100KB }");
                 Talk talk = site.talk()) {
             talk.send(Talk.request(bytes("SET"), bytes("k"), new byte[100 << 10]));
             assertThat(text(talk)).isEqualTo("+OK\r\n");

@@ -2,7 +2,7 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -164,13 +164,13 @@ class GatheringTest {
     /** While a node is down what changes something is done elsewhere, and says so; what only asks says what failed. */
     @Test
     void whatOthersDidIsToldBesideTheNodeThatIsDown() throws Exception {
-        EmbeddedNode gone = EmbeddedNode.start();
+        RedisServer gone = RedisServer.start();
         gone.close();
-        try (EmbeddedNode there = EmbeddedNode.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(gone), TestFleet.port(there)));
+        try (RedisServer there = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(gone.port(), there.port()));
                 Talk client = fleet.talk()) {
             List<String> keys = keys(10);
-            String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + TestFleet.port(gone) + " is down (";
+            String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + gone.port() + " is down (";
             String half = "; 1 of 2 nodes did their part\r\n";
             assertThat(ask(client, "MSET", keys(20))).startsWith(down).endsWith(half);
             for (String command : List.of("DEL", "UNLINK")) {

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.CommandException;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The router within a program, in front of three nodes. */
 class JavaClientTest {
 
-    private final List<EmbeddedNode> nodes = new ArrayList<>();
+    private final List<RedisServer> nodes = new ArrayList<>();
 
     @TempDir
     private Path folder = Path.of("");
@@ -55,9 +55,9 @@ class JavaClientTest {
     void connect() throws Exception {
         List<Node> named = new ArrayList<>();
         for (char id = 'a'; id < 'd'; id++) {
-            EmbeddedNode node = EmbeddedNode.start();
+            RedisServer node = RedisServer.start();
             nodes.add(node);
-            named.add(TestFleet.node(id, TestFleet.port(node)));
+            named.add(TestFleet.node(id, node.port()));
         }
         Path file = folder.resolve("topology.yaml");
         Topology topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), named);
@@ -70,7 +70,7 @@ class JavaClientTest {
     void close() {
         router.close();
         source.close();
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
     }
 
     private static byte[] bytes(String text) {
@@ -154,7 +154,7 @@ class JavaClientTest {
                         CommandException.class, e -> assertThat(e.code()).isEqualTo("CROSSNODE"));
         assertThatThrownBy(() -> router.send("MULTI").join()).hasMessageContaining("use connection()");
         assertThatThrownBy(() -> router.send(new byte[0][])).isInstanceOf(IllegalArgumentException.class);
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
         await().untilAsserted(() -> assertThatThrownBy(() -> router.get("k").join())
                 .cause()
                 .isInstanceOfSatisfying(

@@ -34,12 +34,12 @@ import redis.clients.jedis.resps.Tuple;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JedisClientTest {
 
-    private FourServers four;
+    private TestFleet four;
     private RedisClient redis;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        four = FourServers.start(folder);
+        four = TestFleet.ofServers(folder, 4);
         redis = RedisClient.create("127.0.0.1", four.port());
     }
 

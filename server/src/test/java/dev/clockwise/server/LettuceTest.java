@@ -41,14 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LettuceTest {
 
-    private FourServers four;
+    private TestFleet four;
     private RedisClient client;
     private StatefulRedisConnection<String, String> connection;
     private RedisCommands<String, String> redis;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        four = FourServers.start(folder);
+        four = TestFleet.ofServers(folder, 4);
         client = RedisClient.create(RedisURI.create("127.0.0.1", four.port()));
         connection = client.connect();
         redis = connection.sync();

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Users with passwords, with the replies of Redis. */
 class LoginTest {
 
-    private static final String USERS = ", users: [ { name: default, password: \"" + Site.RIGHT
-            + "\" }, { name: ada, password: \"" + Site.RIGHT + "\" } ]";
+    private static final String USERS = ", users: [ { name: default, password: \"" + TestFleet.RIGHT
+            + "\" }, { name: ada, password: \"" + TestFleet.RIGHT + "\" } ]";
     private static final String WRONG = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
     private static final String REQUIRED = "-NOAUTH Authentication required.\r\n";
 
@@ -22,8 +22,8 @@ class LoginTest {
     private Path folder;
 
     @Test
-    void nothingIsServedBeforeALogin() throws IOException {
-        try (Site site = Site.of(folder, USERS);
+    void nothingIsServedBeforeALogin() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS);
                 Talk talk = site.talk()) {
             assertThat(talk.ask("GET k")).isEqualTo(REQUIRED);
             assertThat(talk.ask("PING")).isEqualTo(REQUIRED);
@@ -44,8 +44,8 @@ class LoginTest {
     }
 
     @Test
-    void usersLogInByTheirPassword() throws IOException {
-        try (Site site = Site.of(folder, USERS);
+    void usersLogInByTheirPassword() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS);
                 Talk talk = site.talk()) {
             assertThat(talk.ask("AUTH wrong")).isEqualTo(WRONG);
             assertThat(talk.ask("AUTH ada wrong")).isEqualTo(WRONG);
@@ -63,8 +63,8 @@ class LoginTest {
     }
 
     @Test
-    void whatIsSentBehindALoginWaitsForIt() throws IOException {
-        try (Site site = Site.of(folder, USERS);
+    void whatIsSentBehindALoginWaitsForIt() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS);
                 Talk talk = site.talk()) {
             StringBuilder large = new StringBuilder("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$40000\r\n");
             large.append("x".repeat(40_000)).append("\r\n");
@@ -79,8 +79,8 @@ class LoginTest {
     }
 
     @Test
-    void strangersSendLittle() throws IOException {
-        try (Site site = Site.of(folder, USERS);
+    void strangersSendLittle() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS);
                 Talk large = site.talk();
                 Talk many = site.talk()) {
             large.send("*2\r\n$4\r\nAUTH\r\n$16384\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -93,8 +93,8 @@ class LoginTest {
     }
 
     @Test
-    void tooManyWrongPasswordsFromAnAddressAreNotLookedAt() throws IOException {
-        try (Site site = Site.of(folder, USERS)) {
+    void tooManyWrongPasswordsFromAnAddressAreNotLookedAt() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS)) {
             String reply = "";
             boolean closed = false;
             for (int i = 0; i < 100 && !closed; i++) {
@@ -108,8 +108,8 @@ class LoginTest {
     }
 
     @Test
-    void aKnownPasswordIsServedAgain() throws IOException {
-        try (Site site = Site.of(folder, USERS)) {
+    void aKnownPasswordIsServedAgain() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS)) {
             for (int i = 0; i < 200; i++) {
                 try (Talk talk = site.talk()) {
                     assertThat(talk.ask("AUTH ada right")).isEqualTo("+OK\r\n");
@@ -120,8 +120,8 @@ class LoginTest {
     }
 
     @Test
-    void withoutUsersADefaultOneIsThereWithoutAPassword() throws IOException {
-        try (Site site = Site.of(folder, "");
+    void withoutUsersADefaultOneIsThereWithoutAPassword() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, "");
                 Talk talk = site.talk()) {
             assertThat(talk.ask("AUTH any"))
                     .isEqualTo("-ERR AUTH <password> called without any password configured for the default user."
@@ -133,8 +133,8 @@ class LoginTest {
     }
 
     @Test
-    void aClientThatDoesNotLogInIsClosed() throws IOException {
-        try (Site site = Site.of(folder, USERS + ", limits: { handshake: 200ms }");
+    void aClientThatDoesNotLogInIsClosed() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS + ", limits: { handshake: 200ms }");
                 Talk silent = site.talk();
                 Talk busy = site.talk()) {
             assertThat(busy.ask("GET k")).isEqualTo(REQUIRED);

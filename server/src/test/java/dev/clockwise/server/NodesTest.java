@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.Fleet;
@@ -73,11 +72,11 @@ class NodesTest {
 
     @Test
     void aNodeThatIsFencedAboveTheTopologyIsNotServedUntilTheTopologyIsThere() throws Exception {
-        try (EmbeddedNode node = EmbeddedNode.start()) {
-            try (Talk direct = new Talk(node.address().getPort())) {
+        try (RedisServer node = RedisServer.start()) {
+            try (Talk direct = node.connect()) {
                 assertThat(direct.ask("SET " + Fence.KEY + " 7")).isEqualTo("+OK\r\n");
             }
-            try (TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(node)));
+            try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
                     Talk client = fleet.talk()) {
                 await().untilAsserted(() -> assertThat(client.ask("SET k 1"))
                         .startsWith("-NODEDOWN node \"a\"")
@@ -90,11 +89,11 @@ class NodesTest {
 
     @Test
     void aFenceThatIsNoNumberLetsNobodyIn() throws Exception {
-        try (EmbeddedNode node = EmbeddedNode.start()) {
-            try (Talk direct = new Talk(node.address().getPort())) {
+        try (RedisServer node = RedisServer.start()) {
+            try (Talk direct = node.connect()) {
                 assertThat(direct.ask("RPUSH " + Fence.KEY + " 7")).isEqualTo(":1\r\n");
             }
-            try (TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(node)));
+            try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
                     Talk client = fleet.talk()) {
                 await().untilAsserted(() -> assertThat(client.ask("SET k 1"))
                         .contains("it does not tell its fence")
@@ -106,7 +105,7 @@ class NodesTest {
     @Test
     void aNodeThatWantsAPasswordIsToldAsThat() throws Exception {
         try (RedisServer node = RedisServer.start()) {
-            try (Talk direct = new Talk(node.port())) {
+            try (Talk direct = node.connect()) {
                 assertThat(direct.ask("CONFIG SET requirepass sesame")).isEqualTo("+OK\r\n");
             }
             try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
@@ -119,9 +118,9 @@ class NodesTest {
 
     @Test
     void noClientUsesTheKeyOfTheFence() throws Exception {
-        try (EmbeddedNode one = EmbeddedNode.start();
-                EmbeddedNode two = EmbeddedNode.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one), TestFleet.port(two)));
+        try (RedisServer one = RedisServer.start();
+                RedisServer two = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(one.port(), two.port()));
                 Talk client = fleet.talk()) {
             for (String command : List.of(
                     "SET KEY 9",
@@ -144,11 +143,11 @@ class NodesTest {
 
     @Test
     void aNodeOfANewTopologyIsConnectedToBeforeItServes() throws Exception {
-        try (EmbeddedNode one = EmbeddedNode.start();
-                EmbeddedNode two = EmbeddedNode.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one)));
-                Talk direct = new Talk(two.address().getPort())) {
-            fleet.change(fleet.topology().plus(TestFleet.node('b', TestFleet.port(two))));
+        try (RedisServer one = RedisServer.start();
+                RedisServer two = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
+                Talk direct = two.connect()) {
+            fleet.change(fleet.topology().plus(TestFleet.node('b', two.port())));
             String list = direct.ask("CLIENT LIST");
             assertThat(list.lines().filter(line -> line.contains(" name=test/")))
                     .as(list)
@@ -159,12 +158,12 @@ class NodesTest {
     /** The second topology is left behind on its way, for the third comes while a silent node is waited for. */
     @Test
     void aNodeOfATopologyThatWasLeftBehindIsConnectedToOnce() throws Exception {
-        try (EmbeddedNode one = EmbeddedNode.start();
-                EmbeddedNode two = EmbeddedNode.start();
+        try (RedisServer one = RedisServer.start();
+                RedisServer two = RedisServer.start();
                 ScriptedNode silent = new ScriptedNode((connection, command) -> null);
-                TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one)));
-                Talk direct = new Talk(two.address().getPort())) {
-            Topology more = fleet.topology().plus(TestFleet.node('b', TestFleet.port(two)));
+                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
+                Talk direct = two.connect()) {
+            Topology more = fleet.topology().plus(TestFleet.node('b', two.port()));
             Topology behind = more.plus(TestFleet.node('c', silent.port()));
             fleet.begin(behind);
             await().until(() -> silent.asked().size() > 1);
@@ -197,9 +196,9 @@ class NodesTest {
 
     @Test
     void aNewNodeThatIsSilentDelaysItsTopologyButNotForEver() throws Exception {
-        try (EmbeddedNode one = EmbeddedNode.start();
+        try (RedisServer one = RedisServer.start();
                 ScriptedNode silent = new ScriptedNode((connection, command) -> null);
-                TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one)));
+                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 Talk client = fleet.talk()) {
             fleet.change(fleet.topology().plus(TestFleet.node('b', silent.port())));
             assertThat(fleet.listener().fleet().view().topology().nodes()).hasSize(2);
@@ -209,8 +208,8 @@ class NodesTest {
 
     @Test
     void whatIsInFlightIsKnownByNodeAndPosition() throws Exception {
-        try (EmbeddedNode one = EmbeddedNode.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one)));
+        try (RedisServer one = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 Talk blocked = fleet.talk();
                 Talk client = fleet.talk()) {
             Fleet nodes = fleet.listener().fleet();
@@ -244,13 +243,13 @@ class NodesTest {
 
     @Test
     void aNameIsResolved() throws Exception {
-        try (EmbeddedNode one = EmbeddedNode.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(TestFleet.port(one)));
+        try (RedisServer one = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 Talk client = fleet.talk()) {
-            Node named = Node.of("a").withAddress("redis://localhost:" + TestFleet.port(one));
+            Node named = Node.of("a").withAddress("redis://localhost:" + one.port());
             fleet.change(fleet.topology().with(named));
             assertThat(client.ask("SET k 1")).isEqualTo("+OK\r\n");
-            Node nobody = Node.of("a").withAddress("redis://no-such-name.invalid:" + TestFleet.port(one));
+            Node nobody = Node.of("a").withAddress("redis://no-such-name.invalid:" + one.port());
             fleet.change(fleet.topology().with(nobody));
             assertThat(client.ask("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
         }
@@ -258,16 +257,16 @@ class NodesTest {
 
     @Test
     void checksTellThatANodeIsDownAndUpAgain() throws Exception {
-        EmbeddedNode first = EmbeddedNode.start();
-        int port = TestFleet.port(first);
+        RedisServer first = RedisServer.start();
+        int port = first.port();
         try (TestFleet fleet = TestFleet.of(folder, List.of(port), options -> options.withChecks(OFTEN))) {
             first.close();
             fleet.await("a", NodeState.DOWN);
             await().untilAsserted(() ->
                     assertThat(fleet.listener().fleet().statuses().get(0).why()).contains("Connection refused"));
-            try (EmbeddedNode again = EmbeddedNode.builder().port(port).start()) {
+            try (RedisServer again = RedisServer.start(port)) {
                 fleet.await("a", NodeState.UP);
-                assertThat(TestFleet.port(again)).isEqualTo(port);
+                assertThat(again.port()).isEqualTo(port);
             }
         }
     }

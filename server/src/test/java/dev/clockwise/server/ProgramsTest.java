@@ -28,14 +28,14 @@ class ProgramsTest {
 
     private static final int PATIENCE_SECONDS = 120;
 
-    private FourServers four;
+    private TestFleet four;
 
     private Path folder = Path.of("");
 
     @BeforeAll
     void start(@TempDir Path own) throws Exception {
         folder = own;
-        four = FourServers.start(folder);
+        four = TestFleet.ofServers(folder, 4);
     }
 
     @AfterAll

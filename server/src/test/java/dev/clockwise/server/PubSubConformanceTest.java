@@ -92,21 +92,13 @@ class PubSubConformanceTest {
                 TestFleet alone = TestFleet.of(own, List.of(node.port()), Duration.ofMillis(500));
                 Talk listener = alone.talk()) {
             listener.ask("SUBSCRIBE a");
-            signal("STOP", node);
+            node.signal("STOP");
             try {
                 assertThat(listener.isClosed()).isTrue();
             } finally {
-                signal("CONT", node);
+                node.signal("CONT");
             }
         }
-    }
-
-    private static void signal(String name, RedisServer node) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder(
-                        "kill", "-" + name, Long.toString(node.process().pid()))
-                .inheritIO()
-                .start();
-        assertThat(kill.waitFor()).isZero();
     }
 
     private static List<String> lines(SplittableRandom random) {

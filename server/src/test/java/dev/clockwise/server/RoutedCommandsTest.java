@@ -3,7 +3,7 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What clients see who send commands to three nodes through the router. */
 class RoutedCommandsTest {
 
-    private final List<EmbeddedNode> nodes = new ArrayList<>();
+    private final List<RedisServer> nodes = new ArrayList<>();
 
     @TempDir
     private Path folder = Path.of("");
@@ -33,12 +33,12 @@ class RoutedCommandsTest {
     private Talk client;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            EmbeddedNode node = EmbeddedNode.start();
+            RedisServer node = RedisServer.start();
             nodes.add(node);
-            ports.add(TestFleet.port(node));
+            ports.add(node.port());
         }
         fleet = TestFleet.of(folder, ports);
         client = fleet.talk();
@@ -48,7 +48,7 @@ class RoutedCommandsTest {
     void close() throws IOException {
         client.close();
         fleet.close();
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
     }
 
     private String owner(String key) {
@@ -82,7 +82,7 @@ class RoutedCommandsTest {
             client.ask("SET k" + i + " v");
         }
         for (int n = 0; n < 3; n++) {
-            try (Talk node = new Talk(nodes.get(n).address().getPort())) {
+            try (Talk node = nodes.get(n).connect()) {
                 for (int i = 0; i < 100; i++) {
                     boolean owns = owner("k" + i).equals(String.valueOf((char) ('a' + n)));
                     assertThat(node.ask("EXISTS k" + i)).isEqualTo(owns ? ":1\r\n" : ":0\r\n");
@@ -302,14 +302,14 @@ class RoutedCommandsTest {
         String a = keyOf("a");
         String b = keyOf("b");
         client.ask("MSET " + a + " 1 " + b + " 2");
-        int port = TestFleet.port(nodes.get(0));
+        int port = nodes.get(0).port();
         nodes.get(0).close();
         String failed = client.ask("GET " + a);
         assertThat(failed).startsWith("-").contains("node \"a\" at 127.0.0.1:" + port);
         String both = client.ask("MGET " + b + " " + a);
         assertThat(both).startsWith("*2\r\n$1\r\n2\r\n-").contains("node \"a\"");
         assertThat(client.ask("GET " + b)).isEqualTo("$1\r\n2\r\n");
-        nodes.set(0, EmbeddedNode.builder().port(port).start());
+        nodes.set(0, RedisServer.start(port));
         String reply;
         long end = System.nanoTime() + 20_000_000_000L;
         do {
@@ -321,13 +321,13 @@ class RoutedCommandsTest {
 
     @Test
     void nodesJoinAndLeaveWhenTheFileIsReplaced() throws Exception {
-        EmbeddedNode joiner = EmbeddedNode.start();
+        RedisServer joiner = RedisServer.start();
         nodes.add(joiner);
         Topology before = fleet.topology();
-        fleet.change(before.plus(TestFleet.node('d', TestFleet.port(joiner))));
+        fleet.change(before.plus(TestFleet.node('d', joiner.port())));
         String d = keyOf("d");
         assertThat(client.ask("SET " + d + " here")).isEqualTo("+OK\r\n");
-        try (Talk node = new Talk(joiner.address().getPort())) {
+        try (Talk node = joiner.connect()) {
             assertThat(node.ask("GET " + d)).isEqualTo("$4\r\nhere\r\n");
         }
         fleet.change(fleet.topology().minus("d"));

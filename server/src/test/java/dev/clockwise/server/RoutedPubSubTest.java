@@ -3,7 +3,7 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What subscribers see who listen to three nodes through the router. */
 class RoutedPubSubTest {
 
-    private final List<EmbeddedNode> nodes = new ArrayList<>();
+    private final List<RedisServer> nodes = new ArrayList<>();
 
     @TempDir
     private Path folder = Path.of("");
@@ -31,12 +31,12 @@ class RoutedPubSubTest {
     private Talk publisher;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            EmbeddedNode node = EmbeddedNode.start();
+            RedisServer node = RedisServer.start();
             nodes.add(node);
-            ports.add(TestFleet.port(node));
+            ports.add(node.port());
         }
         fleet = TestFleet.of(folder, ports);
         client = fleet.talk();
@@ -48,7 +48,7 @@ class RoutedPubSubTest {
         client.close();
         publisher.close();
         fleet.close();
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
     }
 
     /** A channel that belongs to a node. */
@@ -87,7 +87,7 @@ class RoutedPubSubTest {
             assertThat(next(client)).isEqualTo(array("message", channel, "hello"));
         }
         for (int i = 0; i < 3; i++) {
-            try (Talk node = new Talk(nodes.get(i).address().getPort())) {
+            try (Talk node = nodes.get(i).connect()) {
                 assertThat(node.ask("PUBSUB CHANNELS"))
                         .isEqualTo(array(List.of(a, b, c).get(i)));
             }
@@ -171,10 +171,10 @@ class RoutedPubSubTest {
     }
 
     @Test
-    void subscribersOfANodeThatIsLostAreClosedAndOthersAreNot() throws IOException {
+    void subscribersOfANodeThatIsLostAreClosedAndOthersAreNot() throws Exception {
         String a = channelOf("a");
         String b = channelOf("b");
-        int port = TestFleet.port(nodes.get(1));
+        int port = nodes.get(1).port();
         try (Talk ofB = fleet.talk();
                 Talk ofAll = fleet.talk();
                 Talk late = fleet.talk()) {
@@ -189,7 +189,7 @@ class RoutedPubSubTest {
             assertThat(publisher.ask("PUBLISH " + a + " hello")).isEqualTo(":1\r\n");
             assertThat(next(client)).isEqualTo(array("message", a, "hello"));
         }
-        nodes.set(1, EmbeddedNode.builder().port(port).start());
+        nodes.set(1, RedisServer.start(port));
         try (Talk again = fleet.talk()) {
             assertThat(again.ask("SUBSCRIBE " + b)).isEqualTo(array("subscribe", b, ":1"));
             untilReply(":1\r\n", "PUBLISH " + b + " hello");
@@ -209,10 +209,10 @@ class RoutedPubSubTest {
 
     @Test
     void aChannelThatMovesKeepsItsListenersAndEachMessageComesOnce() throws Exception {
-        EmbeddedNode fresh = EmbeddedNode.start();
+        RedisServer fresh = RedisServer.start();
         nodes.add(fresh);
         Topology before = fleet.topology();
-        Topology after = before.plus(TestFleet.node('d', TestFleet.port(fresh)));
+        Topology after = before.plus(TestFleet.node('d', fresh.port()));
         int channels = 40;
         StringBuilder all = new StringBuilder("SUBSCRIBE");
         for (int i = 0; i < channels; i++) {
@@ -260,7 +260,7 @@ class RoutedPubSubTest {
                 assertThat(next(client)).isEqualTo(array("message", "c" + i, "" + round));
             }
         }
-        try (Talk node = new Talk(fresh.address().getPort())) {
+        try (Talk node = fresh.connect()) {
             assertThat(node.ask("PUBSUB NUMSUB " + moved.get(0))).isEqualTo(array(moved.get(0), ":1"));
         }
     }

@@ -25,12 +25,12 @@ class ServerTest {
         return "clockwise: 1\nadmin: off\nthreads: 1\nclusters:\n"
                 + "  - { name: first, listen: 127.0.0.1:" + port + ", topology: topology.yaml }\n"
                 + "  - { name: second, listen: 127.0.0.1:0, topology: topology.yaml, users: [ { name: ada, password: \""
-                + Site.RIGHT + "\" } ] }\n";
+                + TestFleet.RIGHT + "\" } ] }\n";
     }
 
     @Test
-    void eachClusterHasAListenerOfItsOwn() throws IOException {
-        try (Site site = new Site(folder, document(0))) {
+    void eachClusterHasAListenerOfItsOwn() throws Exception {
+        try (TestFleet site = TestFleet.ofDocument(folder, document(0))) {
             int second = site.server().clusters().get(1).listener().address().getPort();
             try (Talk one = site.talk();
                     Talk two = new Talk(second)) {
@@ -44,10 +44,10 @@ class ServerTest {
     }
 
     @Test
-    void aSecondStartIsToldWhoServesThere() throws IOException {
-        try (Site site = new Site(folder, document(0))) {
+    void aSecondStartIsToldWhoServesThere() throws Exception {
+        try (TestFleet site = TestFleet.ofDocument(folder, document(0))) {
             int port = site.port();
-            assertThatThrownBy(() -> new Site(folder, document(port)))
+            assertThatThrownBy(() -> TestFleet.ofDocument(folder, document(port)))
                     .isInstanceOf(IOException.class)
                     .hasMessage("clockwise already serves cluster first on 127.0.0.1:" + port + " (pid "
                             + ProcessHandle.current().pid()
@@ -62,7 +62,7 @@ class ServerTest {
     void anotherProgramOnThePortIsNamedAsThat() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = other.getLocalPort();
-            assertThatThrownBy(() -> new Site(folder, document(port)))
+            assertThatThrownBy(() -> TestFleet.ofDocument(folder, document(port)))
                     .isInstanceOf(IOException.class)
                     .hasMessage("another program listens on 127.0.0.1:" + port
                             + ": end it, or name another port, 0 for any that is free");
@@ -72,7 +72,7 @@ class ServerTest {
     @Test
     void aTopologyThatIsMissingStartsNothing() {
         String missing = document(0).replace("topology.yaml, users", "none.yaml, users");
-        assertThatThrownBy(() -> new Site(folder, missing))
+        assertThatThrownBy(() -> TestFleet.ofDocument(folder, missing))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining("none.yaml: cannot be read: no such file");
     }
@@ -84,15 +84,15 @@ class ServerTest {
                 clusters:
                   - { name: a, listen: 192.0.2.1:7379, topology: topology.yaml, insecure: true }
                 """;
-        assertThatThrownBy(() -> new Site(folder, elsewhere))
+        assertThatThrownBy(() -> TestFleet.ofDocument(folder, elsewhere))
                 .isInstanceOf(IOException.class)
                 .hasMessage("cannot listen on 192.0.2.1:7379 (Cannot assign requested address):"
                         + " name an address that this machine has");
     }
 
     @Test
-    void keysMayBeTogetherByChanceWhereTheDocumentSaysSo() throws IOException {
-        try (Site site = Site.of(folder, ", together: same-node");
+    void keysMayBeTogetherByChanceWhereTheDocumentSaysSo() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, ", together: same-node");
                 Talk client = site.talk()) {
             List<String> replies = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
@@ -104,14 +104,14 @@ class ServerTest {
 
     /** Another type of placement would move most keys of an imported pool. */
     @Test
-    void theAdviceForKeysThatAreApartKeepsThePlacement() throws IOException {
+    void theAdviceForKeysThatAreApartKeepsThePlacement() throws Exception {
         Files.writeString(folder.resolve("imported.yaml"), """
                 clockwise: 1
                 placement: { dialect: twemproxy-ketama }
                 nodes: [{ id: "127.0.0.1:1", order: 0 }]
                 """);
         String document = "clockwise: 1\nclusters: [{ name: a, listen: 127.0.0.1:0, topology: imported.yaml }]";
-        try (Site site = new Site(folder, document);
+        try (TestFleet site = TestFleet.ofDocument(folder, document);
                 Talk client = site.talk()) {
             assertThat(client.ask("RENAME a b"))
                     .startsWith("-CROSSNODE")

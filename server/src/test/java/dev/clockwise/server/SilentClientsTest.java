@@ -27,9 +27,9 @@ class SilentClientsTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void areAskedWithinFiveMinutes() throws IOException {
+    void areAskedWithinFiveMinutes() throws Exception {
         Assumptions.assumeTrue(Epoll.isAvailable());
-        try (Site site = Site.of(folder, "");
+        try (TestFleet site = TestFleet.ofFields(folder, "");
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
             client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(client.getInputStream().read()).isEqualTo('+');

@@ -55,24 +55,18 @@ class StandInsTest {
         client.close();
         fleet.close();
         for (RedisServer server : servers) {
-            signal("CONT", server);
+            server.signal("CONT");
             server.close();
         }
     }
 
-    private static void signal(String name, RedisServer server) throws Exception {
-        Process kill =
-                new ProcessBuilder("kill", "-" + name, "" + server.process().pid()).start();
-        assertThat(kill.waitFor()).isZero();
-    }
-
     private void stopOwner() throws Exception {
-        signal("STOP", servers.get(0));
+        servers.get(0).signal("STOP");
         fleet.await("a", NodeState.DOWN);
     }
 
     private void resumeOwner() throws Exception {
-        signal("CONT", servers.get(0));
+        servers.get(0).signal("CONT");
         fleet.await("a", NodeState.UP);
     }
 
@@ -158,12 +152,12 @@ class StandInsTest {
         assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
         String standIn = standIn(key);
         RedisServer second = servers.get(standIn.charAt(0) - 'a');
-        signal("STOP", second);
+        second.signal("STOP");
         fleet.await(standIn, NodeState.DOWN);
         resumeOwner();
         assertThat(client.ask("GET " + key)).isEqualTo(NULL);
         assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
-        signal("CONT", second);
+        second.signal("CONT");
         fleet.await(standIn, NodeState.UP);
         stopOwner();
         assertThat(client.ask("GET " + key)).isEqualTo(NULL);
@@ -180,13 +174,13 @@ class StandInsTest {
         String standIn = standIn(key);
         RedisServer second = servers.get(standIn.charAt(0) - 'a');
         for (int turn = 0; turn < 2; turn++) {
-            signal("STOP", second);
+            second.signal("STOP");
             fleet.await(standIn, NodeState.DOWN);
             assertThat(client.ask("GET " + key))
                     .as("another stands in, turn %s", turn)
                     .isEqualTo(NULL);
             assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
-            signal("CONT", second);
+            second.signal("CONT");
             fleet.await(standIn, NodeState.UP);
             assertThat(client.ask("GET " + key))
                     .as("the first stands in again, turn %s", turn)
@@ -206,11 +200,11 @@ class StandInsTest {
         stopOwner();
         assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
         for (int i = 1; i < 3; i++) {
-            signal("STOP", servers.get(i));
+            servers.get(i).signal("STOP");
         }
         fleet.await("b", NodeState.DOWN);
         fleet.await("c", NodeState.DOWN);
-        signal("CONT", servers.get(0));
+        servers.get(0).signal("CONT");
         String reply = client.ask("GET " + key);
         while (reply.startsWith("-NODEDOWN")) {
             reply = client.ask("GET " + key);

@@ -66,7 +66,7 @@ class TlsTest {
 
     @Test
     void servesByTlsOfBothVersions() throws Exception {
-        try (Site site = Site.of(folder, TLS)) {
+        try (TestFleet site = TestFleet.ofFields(folder, TLS)) {
             for (String protocol : new String[] {"TLSv1.2", "TLSv1.3"}) {
                 try (Talk talk = new Talk(connect(site.port(), "server.crt", protocol))) {
                     assertThat(talk.ask("SET k v")).isEqualTo("+OK\r\n");
@@ -86,7 +86,7 @@ class TlsTest {
 
     @Test
     void loginWorksOverTls() throws Exception {
-        try (Site site = Site.of(folder, TLS + ", users: [ { name: ada, password: \"" + Site.RIGHT + "\" } ]");
+        try (TestFleet site = TestFleet.ofFields(folder, TLS + ", users: [ { name: ada, password: \"" + TestFleet.RIGHT + "\" } ]");
                 Talk talk = new Talk(connect(site.port(), "server.crt"))) {
             assertThat(talk.ask("GET k")).startsWith("-NOAUTH");
             assertThat(talk.ask("AUTH ada right")).isEqualTo("+OK\r\n");
@@ -96,7 +96,7 @@ class TlsTest {
 
     @Test
     void whoeverSpeaksPlainlyIsClosed() throws Exception {
-        try (Site site = Site.of(folder, TLS);
+        try (TestFleet site = TestFleet.ofFields(folder, TLS);
                 Socket plain = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
             plain.getOutputStream().write(Talk.request(bytes("PING")));
             while (plain.getInputStream().read() >= 0) {
@@ -111,7 +111,7 @@ class TlsTest {
 
     @Test
     void whoeverBeginsNoHandshakeIsClosed() throws Exception {
-        try (Site site = Site.of(folder, TLS + ", limits: { handshake: 200ms }");
+        try (TestFleet site = TestFleet.ofFields(folder, TLS + ", limits: { handshake: 200ms }");
                 Socket silent = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
             while (silent.getInputStream().read() >= 0) {
                 // An alert may come first.
@@ -122,16 +122,16 @@ class TlsTest {
 
     @Test
     void filesThatAreNoPairAreRefusedAtTheStart() {
-        assertThatThrownBy(() -> Site.of(
+        assertThatThrownBy(() -> TestFleet.ofFields(
                         folder,
                         ", tls: { certificate: " + FILES.resolve("server.crt") + ", key: " + FILES.resolve("other.key")
                                 + " }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("the key is not that of the certificate");
-        assertThatThrownBy(() -> Site.of(folder, ", tls: { certificate: none.crt, key: none.key }"))
+        assertThatThrownBy(() -> TestFleet.ofFields(folder, ", tls: { certificate: none.crt, key: none.key }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.crt cannot be read");
-        assertThatThrownBy(() -> Site.of(
+        assertThatThrownBy(() -> TestFleet.ofFields(
                         folder,
                         ", tls: { certificate: " + FILES.resolve("server.crt") + ", key: " + FILES.resolve("server.crt")
                                 + " }"))
@@ -141,7 +141,7 @@ class TlsTest {
 
     @Test
     void anotherCertificateIsNotTrustedByItsClients() throws Exception {
-        try (Site site = Site.of(folder, TLS)) {
+        try (TestFleet site = TestFleet.ofFields(folder, TLS)) {
             assertThatThrownBy(() -> connect(site.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);
             await().until(() -> site.count(Refusal.HANDSHAKE) == 1);
         }

@@ -24,8 +24,8 @@ class WaitingClientsTest {
     @TempDir
     private Path folder;
 
-    private Site site(RedisServer redis, String fields) throws Exception {
-        return new Site(
+    private TestFleet site(RedisServer redis, String fields) throws Exception {
+        return TestFleet.ofDocument(
                 folder,
                 "clockwise: 1\nadmin: off\nthreads: 1\nclusters:\n"
                         + "  - { name: site, listen: 127.0.0.1:0, topology: topology.yaml" + fields + " }\n",
@@ -44,7 +44,7 @@ class WaitingClientsTest {
     @Test
     void whoWaitsIsNotIdle() throws Exception {
         try (RedisServer redis = RedisServer.start();
-                Site site = site(redis, ", limits: { idle: 200ms }");
+                TestFleet site = site(redis, ", limits: { idle: 200ms }");
                 Talk direct = new Talk(redis.port());
                 Talk waiting = site.talk();
                 Talk idle = site.talk()) {
@@ -67,7 +67,7 @@ class WaitingClientsTest {
     })
     void whoListensIsNotIdle(String begin, String end, String publish) throws Exception {
         try (RedisServer redis = RedisServer.start();
-                Site site = site(redis, ", limits: { idle: 200ms }");
+                TestFleet site = site(redis, ", limits: { idle: 200ms }");
                 Talk direct = new Talk(redis.port());
                 Talk listening = site.talk();
                 Talk idle = site.talk()) {
@@ -91,7 +91,7 @@ class WaitingClientsTest {
     @Test
     void aDrainWaitsForRepliesAndNoLonger() throws Exception {
         try (RedisServer redis = RedisServer.start();
-                Site site = site(redis, "");
+                TestFleet site = site(redis, "");
                 Talk direct = new Talk(redis.port());
                 Talk served = site.talk();
                 Talk waiting = site.talk();

@@ -135,9 +135,18 @@ public final class RedisServer implements AutoCloseable {
         return redis.process();
     }
 
+    /** Sends a signal to the process: STOP freezes the server, and CONT lets it go on. */
+    public void signal(String name) throws IOException, InterruptedException {
+        String command = "kill -" + name + " " + process().pid();
+        int exit = new ProcessBuilder("sh", "-c", command).start().waitFor();
+        if (exit != 0) {
+            throw new IOException(command + " ended with " + exit);
+        }
+    }
+
     /** Kills the server, waits for its end and removes its directory; does nothing the second time. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         redis.close();
     }
 }

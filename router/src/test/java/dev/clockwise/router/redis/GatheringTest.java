@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.EventLoops;
@@ -100,7 +100,7 @@ class GatheringTest {
 
     @Test
     void whatWaitsForASilentNodeCountsAsHeldUntilTheReplyIsThere() throws Exception {
-        try (EmbeddedNode node = EmbeddedNode.start();
+        try (RedisServer node = RedisServer.start();
                 ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 EventLoops loops = EventLoops.start("test", 1)) {
             Path file = folder.resolve("topology.yaml");
@@ -109,14 +109,14 @@ class GatheringTest {
                     List.of(
                             Node.of("a")
                                     .withAddress("redis://127.0.0.1:"
-                                            + node.address().getPort()),
+                                            + node.port()),
                             Node.of("b").withAddress("redis://127.0.0.1:" + silent.getLocalPort())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
             NodeOptions patient = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
             try (FileTopologySource source = FileTopologySource.open(file);
                     Fleet fleet = Fleet.start(source, loops, FleetOptions.of(patient));
                     Socket direct = new Socket(
-                            InetAddress.getLoopbackAddress(), node.address().getPort())) {
+                            InetAddress.getLoopbackAddress(), node.port())) {
                 String good = key(fleet, "a");
                 ByteBuf set = request("SET " + good + " " + "v".repeat(VALUE_BYTES));
                 set.readBytes(direct.getOutputStream(), set.readableBytes()).release();

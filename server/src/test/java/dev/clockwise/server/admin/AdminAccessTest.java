@@ -3,8 +3,9 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.server.document.Pem;
 import dev.clockwise.server.front.TlsFiles;
 import java.io.IOException;
@@ -52,16 +53,16 @@ class AdminAccessTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private EmbeddedNode node;
-    private AdminFleet fleet;
+    private RedisServer node;
+    private TestFleet fleet;
 
     @BeforeEach
-    void start() throws IOException {
-        node = EmbeddedNode.start();
-        fleet = new AdminFleet(
+    void start() throws Exception {
+        node = RedisServer.start();
+        fleet = TestFleet.ofNodes(
                 folder,
                 List.of(Node.of("a")
-                        .withAddress("redis://127.0.0.1:" + node.address().getPort())));
+                        .withAddress("redis://127.0.0.1:" + node.port())));
     }
 
     @AfterEach

@@ -3,7 +3,7 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.Server;
 import dev.clockwise.server.document.ServerDocument;
@@ -48,15 +48,15 @@ class AdminClustersTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private EmbeddedNode first;
-    private EmbeddedNode second;
+    private RedisServer first;
+    private RedisServer second;
     private Server server;
     private Admin admin;
 
     @BeforeEach
-    void start() throws IOException {
-        first = EmbeddedNode.start();
-        second = EmbeddedNode.start();
+    void start() throws Exception {
+        first = RedisServer.start();
+        second = RedisServer.start();
         topology("sessions", 3, "one", first);
         topology("cache", 5, "two", second);
         ServerDocument document = ServerDocument.parse(DOCUMENT, folder.resolve("server.yaml"));
@@ -70,11 +70,11 @@ class AdminClustersTest {
         await().atMost(PATIENCE).until(() -> json("/ready").get("up").asInt() == 2);
     }
 
-    private void topology(String cluster, int epoch, String node, EmbeddedNode at) throws IOException {
+    private void topology(String cluster, int epoch, String node, RedisServer at) throws IOException {
         Files.writeString(
                 folder.resolve(cluster + ".yaml"),
                 "clockwise: 1\nepoch: " + epoch + "\nnodes:\n  - { id: " + node + ", address: \"redis://127.0.0.1:"
-                        + at.address().getPort() + "\" }\n");
+                        + at.port() + "\" }\n");
     }
 
     @AfterEach

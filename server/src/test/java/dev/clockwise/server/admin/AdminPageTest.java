@@ -3,6 +3,7 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
 import dev.clockwise.server.page.PageFiles;
 import io.netty.channel.SingleThreadEventLoop;
@@ -33,12 +34,12 @@ class AdminPageTest {
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private AdminFleet fleet;
+    private TestFleet fleet;
     private Served served;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        fleet = new AdminFleet(folder, List.of(Node.of("a").withAddress("redis://:s3cret@127.0.0.1:1")));
+        fleet = TestFleet.ofNodes(folder, List.of(Node.of("a").withAddress("redis://:s3cret@127.0.0.1:1")));
         served = Served.by(List.of(fleet.listener()), "1");
     }
 

@@ -3,6 +3,7 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
@@ -33,14 +34,14 @@ class AdminStandInTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private AdminFleet fleet;
+    private TestFleet fleet;
 
     @BeforeEach
     void start() throws Exception {
         for (String id : List.of("a", "b", "c")) {
             servers.put(id, RedisServer.start());
         }
-        fleet = new AdminFleet(
+        fleet = TestFleet.ofNodes(
                 folder,
                 servers.entrySet().stream()
                         .map(each -> Node.of(each.getKey())
@@ -56,15 +57,9 @@ class AdminStandInTest {
     void close() throws Exception {
         fleet.close();
         for (RedisServer server : servers.values()) {
-            signal("CONT", server);
+            server.signal("CONT");
             server.close();
         }
-    }
-
-    private static void signal(String name, RedisServer server) throws Exception {
-        Process kill =
-                new ProcessBuilder("kill", "-" + name, "" + server.process().pid()).start();
-        assertThat(kill.waitFor()).isZero();
     }
 
     private RedisServer server(String id) {
@@ -103,7 +98,7 @@ class AdminStandInTest {
         assertThat(router().get("policy").asString()).isEqualTo("reroute");
         assertThat(servedBy()).isEqualTo(owner);
 
-        signal("STOP", server(owner));
+        server(owner).signal("STOP");
         await().atMost(PATIENCE).until(() -> servedBy().equals(next));
         assertThat(router().get("owners").get(0).get("state").asString()).isEqualTo("down");
         assertThat(told(owner).get("state").asString()).isEqualTo("down");
@@ -114,7 +109,7 @@ class AdminStandInTest {
         }
         assertThat(holds(server(next))).as("what serves the key has it").isTrue();
 
-        signal("CONT", server(owner));
+        server(owner).signal("CONT");
         await().atMost(PATIENCE).until(() -> owner.equals(servedBy()));
         assertThat(told(owner).get("state").asString()).isEqualTo("up");
     }
@@ -122,8 +117,8 @@ class AdminStandInTest {
     @Test
     void twoThatAreDownAreBothPassedOver() throws Exception {
         JsonNode list = router().get("owners");
-        signal("STOP", server(list.get(0).get("node").asString()));
-        signal("STOP", server(list.get(1).get("node").asString()));
+        server(list.get(0).get("node").asString()).signal("STOP");
+        server(list.get(1).get("node").asString()).signal("STOP");
         await().atMost(PATIENCE)
                 .until(() -> servedBy().equals(list.get(2).get("node").asString()));
     }

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -36,34 +37,33 @@ class AdminTest {
     private static final String SECRET = "s3cretW0rd";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final List<EmbeddedNode> nodes = new ArrayList<>();
+    private final List<RedisServer> nodes = new ArrayList<>();
 
     @TempDir
     private Path folder = Path.of("");
 
-    private AdminFleet fleet;
+    private TestFleet fleet;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() throws Exception {
         List<Node> named = new ArrayList<>();
         for (String id : List.of("a", "b", "c")) {
             boolean secret = id.equals("b");
-            EmbeddedNode.Builder builder = EmbeddedNode.builder().name(id);
-            EmbeddedNode node = (secret ? builder.password(SECRET) : builder).start();
+            RedisServer node = secret ? RedisServer.start("--requirepass", SECRET) : RedisServer.start();
             nodes.add(node);
             named.add(Node.of(id)
                     .withAddress("redis://" + (secret ? ":" + SECRET + "@" : "") + "127.0.0.1:"
-                            + node.address().getPort()));
+                            + node.port()));
         }
         named.add(Node.of("d").withAddress("redis://127.0.0.1:1").withWeight(0));
-        fleet = new AdminFleet(folder, named);
+        fleet = TestFleet.ofNodes(folder, named);
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 3);
     }
 
     @AfterEach
     void close() {
         fleet.close();
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
     }
 
     @Test
@@ -108,7 +108,7 @@ class AdminTest {
         JsonNode missing = fleet.json("/ready").get("missing").get(0);
         assertThat(missing.get("node").asString()).isEqualTo("a");
 
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 0);
         assertThat(fleet.get("/ready").statusCode()).isEqualTo(503);
         assertThat(fleet.json("/ready").get("reason").asString())
@@ -141,12 +141,13 @@ class AdminTest {
         try (Talk client = fleet.talk()) {
             client.ask("SET".getBytes(StandardCharsets.US_ASCII), bytes, new byte[] {'1'});
         }
-        for (EmbeddedNode node : nodes) {
-            try (Talk direct = new Talk(node.address().getPort())) {
-                if (node.name().equals("b")) {
+        for (RedisServer node : nodes) {
+            String id = List.of("a", "b", "c").get(nodes.indexOf(node));
+            try (Talk direct = node.connect()) {
+                if (id.equals("b")) {
                     direct.ask("AUTH " + SECRET);
                 }
-                String has = node.name().equals(explained.get("owner").asString()) ? ":1\r\n" : ":0\r\n";
+                String has = id.equals(explained.get("owner").asString()) ? ":1\r\n" : ":0\r\n";
                 assertThat(direct.ask("EXISTS".getBytes(StandardCharsets.US_ASCII), bytes))
                         .asString(StandardCharsets.US_ASCII)
                         .isEqualTo(has);
@@ -206,7 +207,7 @@ class AdminTest {
         assertThat(document.get("epoch").asLong()).isEqualTo(7);
         assertThat(document.get("nodes")).hasSize(4);
         assertThat(document.get("nodes").get(1).get("address").asString())
-                .isEqualTo("redis://127.0.0.1:" + nodes.get(1).address().getPort());
+                .isEqualTo("redis://127.0.0.1:" + nodes.get(1).port());
     }
 
     @Test
@@ -258,7 +259,7 @@ class AdminTest {
                     List.of("/health", "/ready", "/metrics", "/explain?key=k1&copies=3", "/topology", "/")) {
                 assertThat(fleet.get(target).body()).as(target).doesNotContain(SECRET);
             }
-            nodes.forEach(EmbeddedNode::close);
+            nodes.forEach(RedisServer::close);
             await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 0);
         }
     }

@@ -3,11 +3,11 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,30 +36,30 @@ class MetricsTest {
     private static final Pattern COMMENT = Pattern.compile(
             "# (?:HELP [a-zA-Z_:][a-zA-Z0-9_:]* .*|TYPE ([a-zA-Z_:][a-zA-Z0-9_:]*) (?:counter|gauge|histogram|summary|untyped))");
 
-    private final List<EmbeddedNode> nodes = new ArrayList<>();
+    private final List<RedisServer> nodes = new ArrayList<>();
 
     @TempDir
     private Path folder = Path.of("");
 
-    private AdminFleet fleet;
+    private TestFleet fleet;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() throws Exception {
         List<Node> named = new ArrayList<>();
         for (String id : List.of("a", "odd \"id\" \\")) {
-            EmbeddedNode node = EmbeddedNode.start();
+            RedisServer node = RedisServer.start();
             nodes.add(node);
             named.add(Node.of(id)
-                    .withAddress("redis://127.0.0.1:" + node.address().getPort()));
+                    .withAddress("redis://127.0.0.1:" + node.port()));
         }
-        fleet = new AdminFleet(folder, named);
+        fleet = TestFleet.ofNodes(folder, named);
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 2);
     }
 
     @AfterEach
     void close() {
         fleet.close();
-        nodes.forEach(EmbeddedNode::close);
+        nodes.forEach(RedisServer::close);
     }
 
     /** The samples by name and labels, each of a valid line and of a family that was announced. */
