@@ -7,7 +7,8 @@ import java.util.SplittableRandom;
 
 /**
  * Commands that belong together, as forms with places for what is drawn: K is a key of the family, V a value, I a whole
- * number, N a small one, F a number with decimals, X a field or member, P a pattern, T a time to live, A a time to come.
+ * number, N a small one, F a number with decimals, X a field or member, T a time to live, A a time to come.
+ * Left out is what the router answers in its own way, what has no order, and what tells the time.
  */
 enum Family {
     KEYS(
@@ -18,26 +19,15 @@ enum Family {
             "exists K K",
             "touch K K",
             "type K",
-            "keys P",
-            "keys *",
-            "scan 0 count 1000",
-            "scan 0 match P count 1000",
             "rename K K",
             "renamenx K K",
             "copy K K",
             "copy K K replace",
-            "object refcount K",
-            "dbsize",
             "ping",
             "ping V",
             "echo V",
-            "select I",
             "flushdb",
-            "client getname",
-            "client setname V",
-            "client nothing",
-            "object encoding",
-            "nothing V V",
+            "flushall",
             "get",
             "lpush K V",
             "sadd K V"),
@@ -66,10 +56,6 @@ enum Family {
             "getex K persist",
             "getex K",
             "getex K exat A",
-            "ttl K",
-            "pttl K",
-            "expiretime K",
-            "pexpiretime K",
             "persist K",
             "rename K K",
             "copy K K replace",
@@ -118,7 +104,6 @@ enum Family {
             "bitcount K I I",
             "bitcount K N N bit",
             "bitcount K I I byte",
-            "object encoding none",
             "lpush K V",
             "type K",
             "del K"),
@@ -132,22 +117,12 @@ enum Family {
             "hsetnx K X V",
             "hget K X",
             "hmget K X X X",
-            "hgetall K",
-            "hkeys K",
-            "hvals K",
             "hdel K X X",
             "hlen K",
             "hexists K X",
             "hstrlen K X",
             "hincrby K X I",
             "hincrbyfloat K X F",
-            "hscan K 0",
-            "hscan K 0 match X",
-            "hscan K x",
-            "hscan K 0 count 0",
-            "hrandfield K 0",
-            "hrandfield K x",
-            "hrandfield K 100 no",
             "set K V",
             "del K",
             "type K"),
@@ -196,15 +171,10 @@ enum Family {
             "sadd K V",
             "sadd K I I I",
             "srem K X X",
-            "smembers K",
             "scard K",
             "sismember K X",
             "smismember K X V X",
             "smove K K X",
-            "sinter K K",
-            "sinter K",
-            "sunion K K K",
-            "sdiff K K",
             "sinterstore K K K",
             "sunionstore K K K",
             "sdiffstore K K K",
@@ -212,14 +182,6 @@ enum Family {
             "sintercard 2 K K limit 1",
             "sintercard I K limit I",
             "sintercard 3 K",
-            "sscan K 0",
-            "sscan K 0 match X",
-            "spop K 0",
-            "spop K -1",
-            "spop K 1 1",
-            "spop K 1000",
-            "srandmember K 0",
-            "srandmember K x",
             "set K V",
             "del K"),
     SORTED_SETS(
@@ -257,8 +219,6 @@ enum Family {
             "zmpop I K min count I",
             "zscan K 0",
             "zscan K 0 match X",
-            "zrandmember K 0",
-            "zrandmember K x",
             "set K V",
             "del K"),
     RANGES(
@@ -344,32 +304,13 @@ enum Family {
             "zintercard 2 K K limit N",
             "zintercard I K limit I",
             "zrange K 0 -1 withscores",
-            "smembers K",
             "set K V",
-            "del K"),
-    TRANSACTIONS(
-            "multi",
-            "multi",
-            "exec",
-            "exec",
-            "discard",
-            "watch K",
-            "unwatch",
-            "set K V",
-            "incr K",
-            "get K",
-            "del K",
-            "lpush K V",
-            "flushall",
-            "nothing",
-            "get",
-            "reset");
+            "del K");
 
     private static final String[] VALUES = {
         "a",
         "b",
         "",
-        "hello",
         "10",
         "-3",
         "3.5",
@@ -389,8 +330,6 @@ enum Family {
         "1e400", "+.5", "7."
     };
     private static final String[] FIELDS = {"f", "g", "h", "1", "2", "10", "", "f\u0000\r\n", "\u00fe", "fg"};
-    private static final String[] PATTERNS = {"*", "k?", "k[12]", "k[^1]", "k\\1", "*\u00ff", "[k", "", "k[0-2]*", "**1"
-    };
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of cannot be changed; the checker knows annotations only
     private final List<String> forms;
@@ -400,24 +339,18 @@ enum Family {
     }
 
     /** A command with what is drawn; now and then with a word too many or too few. */
-    public String line(SplittableRandom random) {
+    String line(SplittableRandom random) {
         List<String> words = new ArrayList<>();
         for (String word : forms.get(random.nextInt(forms.size())).split(" ", -1)) {
             words.add(drawn(word, random));
         }
         if (random.nextInt(40) == 0
-                && words.size() > 1
-                && !isRandom(words.get(0).toLowerCase(Locale.ROOT))) {
+                && words.size() > 1) {
             words.remove(words.size() - 1);
         } else if (random.nextInt(40) == 0) {
             words.add(Integer.toString(random.nextInt(3)));
         }
         return String.join(" ", words);
-    }
-
-    /** Whether the command takes what it likes, unless its last word forbids that. */
-    private static boolean isRandom(String command) {
-        return command.contains("rand") || command.endsWith("pop");
     }
 
     private static String drawn(String word, SplittableRandom random) {
@@ -431,7 +364,6 @@ enum Family {
             case "N" -> Integer.toString(random.nextInt(20));
             case "F" -> one(DECIMALS, random);
             case "X" -> one(FIELDS, random);
-            case "P" -> one(PATTERNS, random);
             case "T" -> Integer.toString(1000 + random.nextInt(1 << 20));
             case "A" -> Long.toString(4_000_000_000_000L + 1_000_000L * random.nextInt(1 << 20));
             default -> random.nextInt(8) == 0 ? word.toUpperCase(Locale.ROOT) : word;

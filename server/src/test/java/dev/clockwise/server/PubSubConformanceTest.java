@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +30,9 @@ class PubSubConformanceTest {
 
     private static final int CASES = 30;
     private static final int COMMANDS = 60;
+
+    /** Redis 6.2 has no sharded channels, and 7.0 reworded two errors that the router gives itself. */
+    private static final Pattern SINCE_7 = Pattern.compile("SSUBSCRIBE|SUNSUBSCRIBE|spublish|CLIENT ID x|NONE x");
 
     private final List<RedisServer> nodes = new ArrayList<>();
 
@@ -104,7 +108,10 @@ class PubSubConformanceTest {
     private static List<String> lines(SplittableRandom random) {
         List<String> lines = new ArrayList<>();
         while (lines.size() < COMMANDS) {
-            lines.add(line(random));
+            String line = line(random);
+            if (RedisServer.version().isAtLeast(7, 0) || !SINCE_7.matcher(line).lookingAt()) {
+                lines.add(line);
+            }
         }
         return lines;
     }

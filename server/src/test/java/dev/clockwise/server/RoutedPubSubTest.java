@@ -348,7 +348,11 @@ class RoutedPubSubTest {
 
     @Test
     void whatANodeRefusesIsToldAndTheClientStays() throws IOException {
-        assertThat(client.ask("SSUBSCRIBE c1")).startsWith("-ERR ").contains("its channels are not sharded");
+        try (Talk node = nodes.get(0).connect()) {
+            assertThat(node.ask("ACL SETUSER default -subscribe")).isEqualTo("+OK\r\n");
+            String subscribe = "SUBSCRIBE " + channelOf("a");
+            assertThat(client.ask(subscribe)).startsWith("-NOPERM ").isEqualTo(node.ask(subscribe));
+        }
         assertThat(client.ask("GET k")).isEqualTo("$-1\r\n");
     }
 }

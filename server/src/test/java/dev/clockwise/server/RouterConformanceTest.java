@@ -45,50 +45,14 @@ class RouterConformanceTest {
     /** A key, as the forms of commands are given them. */
     private static final Pattern KEY = Pattern.compile("(?<= )k[0-9]+(?= |$)");
 
-    /** What the router answers in its own way, and what has no order or tells the time. */
-    private static final Set<String> LEFT_OUT = Set.of(
-            "keys",
-            "scan",
-            "dbsize",
-            "select",
-            "client",
-            "hgetall",
-            "hkeys",
-            "hvals",
-            "hscan",
-            "smembers",
-            "sscan",
-            "sinter",
-            "sunion",
-            "sdiff",
-            "spop",
-            "ttl",
-            "pttl",
-            "expiretime",
-            "pexpiretime",
-            "nothing",
-            "info",
-            "srandmember",
-            "hrandfield",
-            "zrandmember",
-            "randomkey",
-            "multi",
-            "exec",
-            "discard",
-            "watch",
-            "unwatch",
-            "subscribe",
-            "unsubscribe",
-            "psubscribe",
-            "punsubscribe",
-            "publish",
-            "reset",
-            "hello",
-            "dump",
-            "restore",
-            "object");
+    private static final boolean BEFORE_7 = !RedisServer.version().isAtLeast(7, 0);
 
-    private final List<RedisServer> nodes = new ArrayList<>();
+    /** Commands that Redis 6.2 does not have. */
+    private static final Set<String> SINCE_7 = Set.of("lmpop", "zmpop", "sintercard", "zintercard");
+
+    /** Two errors of Redis 6.2 that the router gives itself, in the words of 7.0. */
+    private static final Pattern REWORDED_IN_7 =
+            Pattern.compile("-ERR (wrong number of arguments for MSET|at least 1 input key is needed for z[a-z]+)\r\n");
 
     private RedisServer redis;
     private TestFleet fleet;
@@ -97,14 +61,8 @@ class RouterConformanceTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        redis = RedisServer.start("--databases", "1");
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            RedisServer node = RedisServer.start("--databases", "1");
-            nodes.add(node);
-            ports.add(node.port());
-        }
-        fleet = TestFleet.of(folder, ports);
+        redis = RedisServer.start();
+        fleet = TestFleet.ofServers(folder, 4);
         direct = new Talk(redis.port());
         routed = fleet.talk();
     }
@@ -115,9 +73,6 @@ class RouterConformanceTest {
         routed.close();
         fleet.close();
         redis.close();
-        for (RedisServer node : nodes) {
-            node.close();
-        }
     }
 
     @ParameterizedTest
@@ -139,7 +94,7 @@ class RouterConformanceTest {
         List<String> lines = new ArrayList<>();
         while (lines.size() < COMMANDS) {
             String line = family.line(random);
-            if (!LEFT_OUT.contains(line.split(" ", 2)[0].toLowerCase(Locale.ROOT))) {
+            if (!BEFORE_7 || !SINCE_7.contains(line.split(" ", 2)[0].toLowerCase(Locale.ROOT))) {
                 lines.add(together ? KEY.matcher(line).replaceAll("{t}$0") : line);
             }
         }
@@ -154,6 +109,9 @@ class RouterConformanceTest {
             }
             for (String line : lines) {
                 String expected = direct.ask(line);
+                if (BEFORE_7 && REWORDED_IN_7.matcher(expected).matches()) {
+                    continue;
+                }
                 String actual = routed.ask(line);
                 if (actual.startsWith("-CROSSNODE") && !(together && hasOneTag(line))) {
                     undo(line);

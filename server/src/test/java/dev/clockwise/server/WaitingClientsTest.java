@@ -2,6 +2,7 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.front.Refusal;
@@ -66,6 +67,7 @@ class WaitingClientsTest {
         "SSUBSCRIBE, SUNSUBSCRIBE, SPUBLISH"
     })
     void whoListensIsNotIdle(String begin, String end, String publish) throws Exception {
+        assumeTrue(!begin.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
         try (RedisServer redis = RedisServer.start();
                 TestFleet site = site(redis, ", limits: { idle: 200ms }");
                 Talk direct = new Talk(redis.port());

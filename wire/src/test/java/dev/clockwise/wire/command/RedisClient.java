@@ -1,7 +1,7 @@
 package dev.clockwise.wire.command;
 
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.wire.Limits;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.wire.resp.ReplyReader;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
@@ -22,14 +22,10 @@ import org.junit.jupiter.api.Assumptions;
 /** Asks a real server. */
 final class RedisClient implements AutoCloseable {
 
-    private final Socket socket;
-    private final ByteBuf in = Unpooled.buffer();
-    private final ReplyReader reader = new ReplyReader(Limits.DEFAULT);
+    private final Talk talk;
 
     RedisClient(RedisServer server) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
-        socket.setSoTimeout(Math.toIntExact(Duration.ofSeconds(30).toMillis()));
-        socket.setTcpNoDelay(true);
+        talk = server.connect();
     }
 
     /** A request of these words. */
@@ -42,25 +38,11 @@ final class RedisClient implements AutoCloseable {
     }
 
     Value ask(String... words) {
-        Request request = request(words);
         try {
-            ByteBuf frame = request.frame();
-            frame.getBytes(frame.readerIndex(), socket.getOutputStream(), frame.readableBytes());
-            ByteBuf reply = reader.read(in.discardReadBytes());
-            while (reply == null) {
-                in.ensureWritable(1 << 16);
-                if (in.writeBytes(socket.getInputStream(), 1 << 16) < 0) {
-                    throw new EOFException("the server closed the connection");
-                }
-                reply = reader.read(in);
-            }
-            Value value = ValueParser.parse(reply);
-            reply.release();
-            return value;
+            talk.send(words);
+            return ValueParser.parse(Unpooled.wrappedBuffer(talk.read()));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
-        } finally {
-            request.release();
         }
     }
 
@@ -76,6 +58,6 @@ final class RedisClient implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        talk.close();
     }
 }
