@@ -40,7 +40,7 @@
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
-      <artifactId>clockwise-embedded</artifactId>
+      <artifactId>clockwise-local</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -146,6 +146,13 @@
                   <includes>
                     <include>META-INF/resources/webjars/lit-html/*/lit-html.js</include>
                     <include>META-INF/resources/webjars/lit-html/*/LICENSE</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>com.github.codemonstur:embedded-redis</artifact>
+                  <includes>
+                    <include>redis-server-*-linux-*</include>
+                    <include>redis-server-*-darwin-*</include>
                   </includes>
                 </filter>
               </filters>

@@ -39,7 +39,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.balance",
                         "dev.clockwise.dialect",
                         "dev.clockwise.difference",
-                        "dev.clockwise.embedded",
+                        "dev.clockwise.local",
                         "dev.clockwise.hash",
                         "dev.clockwise.imports",
                         "dev.clockwise.movement",

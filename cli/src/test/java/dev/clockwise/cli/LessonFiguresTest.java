@@ -28,7 +28,7 @@ class LessonFiguresTest extends InBrowser {
     private ServedPage page;
 
     @BeforeEach
-    void serve() throws IOException {
+    void serve() throws IOException, InterruptedException {
         page = new ServedPage(folder);
     }
 

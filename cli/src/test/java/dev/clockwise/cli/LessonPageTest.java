@@ -25,7 +25,7 @@ class LessonPageTest extends InBrowser {
     private ServedPage page;
 
     @BeforeEach
-    void serve() throws IOException {
+    void serve() throws IOException, InterruptedException {
         page = new ServedPage(folder);
     }
 

@@ -11,7 +11,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.difference.Difference;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.local.LocalRedis;
 import dev.clockwise.load.BoundedLoad;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
@@ -82,13 +82,13 @@ class ReadmeTest {
 
     @Test
     void theRouterInAProgramCompilesAndRuns() throws Exception {
-        try (EmbeddedNode a = EmbeddedNode.start();
-                EmbeddedNode b = EmbeddedNode.start()) {
+        try (LocalRedis a = LocalRedis.start();
+                LocalRedis b = LocalRedis.start()) {
             String topology = Files.writeString(
                             folder.resolve("topology.yaml"),
                             "clockwise: 1\nnodes:\n  - { id: a, address: \"redis://127.0.0.1:"
-                                    + a.address().getPort() + "\" }\n  - { id: b, address: \"redis://127.0.0.1:"
-                                    + b.address().getPort() + "\" }\n")
+                                    + a.port() + "\" }\n  - { id: b, address: \"redis://127.0.0.1:"
+                                    + b.port() + "\" }\n")
                     .toString();
             String java = blocks("java").get(1).replace("topology.yaml", topology);
             Object[] values = run(java, "source, router, written, read, length");

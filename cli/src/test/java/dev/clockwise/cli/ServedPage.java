@@ -2,7 +2,7 @@ package dev.clockwise.cli;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.local.LocalRedis;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.server.Server;
 import dev.clockwise.server.admin.Admin;
@@ -25,15 +25,15 @@ final class ServedPage implements AutoCloseable {
 
     static final List<String> NODES = List.of("node-1", "node-2", "node-3", "node-4");
 
-    private final List<EmbeddedNode> running = new ArrayList<>();
+    private final List<LocalRedis> running = new ArrayList<>();
     private final Path topology;
     private final Server server;
     private Admin admin;
     private int epoch;
 
-    ServedPage(Path folder) throws IOException {
+    ServedPage(Path folder) throws IOException, InterruptedException {
         for (int i = 0; i < NODES.size(); i++) {
-            running.add(EmbeddedNode.start());
+            running.add(LocalRedis.start());
         }
         topology = folder.resolve("cache.yaml");
         serve(NODES);
@@ -57,7 +57,7 @@ final class ServedPage implements AutoCloseable {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < ids.size(); i++) {
             String address = i < running.size()
-                    ? "127.0.0.1:" + running.get(i).address().getPort()
+                    ? "127.0.0.1:" + running.get(i).port()
                     : "127.1." + i / 200 + "." + (1 + i % 200) + ":1";
             nodes.add(Node.of(ids.get(i)).withAddress(address));
         }
@@ -100,6 +100,6 @@ final class ServedPage implements AutoCloseable {
     public void close() {
         admin.close();
         server.close();
-        running.forEach(EmbeddedNode::close);
+        running.forEach(LocalRedis::close);
     }
 }

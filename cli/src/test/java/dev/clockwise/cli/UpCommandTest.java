@@ -3,7 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.cli.terminal.Exit;
-import dev.clockwise.embedded.EmbeddedNode;
+import dev.clockwise.local.LocalRedis;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -157,11 +157,11 @@ class UpCommandTest {
         }
     }
 
-    /** A node within the process is killed, taken out of the file that was printed, and replaced by a server elsewhere. */
+    /** An embedded node is killed, taken out of the file that was printed, and replaced by a server elsewhere. */
     @Test
     void nodesDieAndJoinWhileClientsGoOn() throws Exception {
         Path file;
-        try (EmbeddedNode third = EmbeddedNode.start();
+        try (LocalRedis third = LocalRedis.start();
                 Up up = up("--embedded", "2", "--admin-port", "off")) {
             file = Path.of(up.first(TOPOLOGY));
             int port = Integer.parseInt(up.first(SERVING));
@@ -171,19 +171,19 @@ class UpCommandTest {
             assertThat(answer(port, "SET " + other + " b")).isEqualTo("+OK");
 
             int node = Integer.parseInt(
-                    up.first(Pattern.compile("  node-1 at redis://127\\.0\\.0\\.1:([0-9]+), within this process")));
+                    up.first(Pattern.compile("  node-1 at redis://127\\.0\\.0\\.1:([0-9]+), embedded .*")));
             assertThat(answer(node, "SHUTDOWN NOSAVE")).isNull();
             assertThat(answer(port, "GET " + killed)).startsWith("-").contains("\"node-1\"");
             assertThat(answer(port, "STRLEN " + other)).isEqualTo(":1");
 
             Path next = folder.resolve("next.yaml");
-            String address = "node-3=redis://127.0.0.1:" + third.address().getPort();
+            String address = "node-3=redis://127.0.0.1:" + third.port();
             String plan = "plan -t " + file + " --remove node-1 --add node-3 --address " + address + " --save " + next;
             assertThat(CommandRun.of(plan.split(" ", -1)).code()).isZero();
             Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
             String joined = keyOf("node-3", file);
             while (!"+OK".equals(answer(port, "SET " + joined + " c"))
-                    || !":1".equals(answer(third.address().getPort(), "EXISTS " + joined))) {
+                    || !":1".equals(answer(third.port(), "EXISTS " + joined))) {
                 Thread.onSpinWait();
             }
             assertThat(answer(port, "STRLEN " + killed))
@@ -309,6 +309,7 @@ class UpCommandTest {
     @CsvSource({
         "--admin-port, seventy, --admin-port",
         "--admin-port, 65536, --admin-port",
+        "--embedded, 65, 64",
         "--open, --admin-port=off, --open needs the admin",
         "--log, xml, '--log must be text or json (was \"xml\"): give one of them'"
     })
@@ -321,11 +322,11 @@ class UpCommandTest {
     /** Users of Redis expect of tags that keys are together; keys without have the nodes that they have elsewhere. */
     @Test
     void keysWithTheSameTagHaveTheSameOfTheNodesGiven() throws Exception {
-        try (EmbeddedNode a = EmbeddedNode.start();
-                EmbeddedNode b = EmbeddedNode.start();
-                EmbeddedNode c = EmbeddedNode.start()) {
+        try (LocalRedis a = LocalRedis.start();
+                LocalRedis b = LocalRedis.start();
+                LocalRedis c = LocalRedis.start()) {
             String nodes = Stream.of(a, b, c)
-                    .map(each -> "127.0.0.1:" + each.address().getPort())
+                    .map(each -> "127.0.0.1:" + each.port())
                     .collect(Collectors.joining(","));
             try (Up up = up("--nodes", nodes, "--admin-port", "0")) {
                 int port = Integer.parseInt(up.first(SERVING));

@@ -81,7 +81,7 @@ public final class LocalRedis implements AutoCloseable {
         command.addAll(List.of("--port", "" + port, "--bind", HOST, "--save", "", "--appendonly", "no"));
         command.addAll(List.of(options));
         command.addAll(List.of("--daemonize", "no", "--logfile", "", "--loglevel", "notice"));
-        Watchdog watchdog = new Watchdog(command);
+        Watchdog watchdog = new Watchdog("clockwise-redis-", command);
         try {
             return new LocalRedis(watchdog, awaitReady(watchdog), port);
         } catch (IOException | InterruptedException | RuntimeException failure) {

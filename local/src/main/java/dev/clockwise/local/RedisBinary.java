@@ -93,7 +93,7 @@ public record RedisBinary(Path path, String product, String version) {
 
     /** The first of these resources that runs. It lies in a private folder until this JVM ends. */
     static RedisBinary unpack(List<String> resources) throws IOException, InterruptedException {
-        Watchdog watchdog = new Watchdog(List.of());
+        Watchdog watchdog = Watchdog.ofFolder("clockwise-binary-");
         Runtime.getRuntime().addShutdownHook(new Thread(watchdog::close, "clockwise-redis-binary"));
         Path file = watchdog.folder().resolve("redis-server");
         String reason = "";

@@ -8,14 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.security.SecureRandom;
 
 /**
  * A shell that owns a private folder, and perhaps a program in it. It removes both when its standard input ends.
  *
  * <p>Only this JVM holds the other end of that pipe. So the input also ends after {@code kill -9}, when no shutdown hook runs.
  */
-final class Watchdog implements AutoCloseable {
+public final class Watchdog implements AutoCloseable {
     /* The shell makes the folder itself, so the folder is never without a guard. It prints an empty line when it has. */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM PIPE
@@ -41,12 +41,17 @@ final class Watchdog implements AutoCloseable {
     /* A session of its own keeps Ctrl-C from the program, which then serves until it is closed. macOS has no setsid. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
+    private static final SecureRandom NAMES = new SecureRandom();
+
     private final Path folder;
     private final Process shell;
 
     /** Makes the folder and runs the command in it. With an empty command, it guards only the folder. */
-    Watchdog(List<String> command) throws IOException {
-        folder = Path.of(System.getProperty("java.io.tmpdir"), "clockwise-redis-" + UUID.randomUUID())
+    Watchdog(String prefix, List<String> command) throws IOException {
+        if (!Files.isExecutable(Path.of("/bin/sh"))) {
+            throw new IOException("local Redis servers need /bin/sh: use Linux, macOS or WSL, or name servers of your own");
+        }
+        folder = Path.of(System.getProperty("java.io.tmpdir"), prefix + Long.toUnsignedString(NAMES.nextLong(), 36))
                 .toAbsolutePath();
         List<String> words = new ArrayList<>();
         if (Files.isExecutable(SETSID)) {
@@ -66,7 +71,23 @@ final class Watchdog implements AutoCloseable {
         }
     }
 
-    Path folder() {
+    /**
+     * Makes a temporary folder. It goes at {@link #close}, or when this JVM ends in any way.
+     *
+     * @param prefix how its name begins
+     * @return its guard
+     * @throws IOException when the folder cannot be made
+     */
+    public static Watchdog ofFolder(String prefix) throws IOException {
+        return new Watchdog(prefix, List.of());
+    }
+
+    /**
+     * The folder, which only this user can enter.
+     *
+     * @return its path
+     */
+    public Path folder() {
         return folder;
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /**
  * Serves the clusters of a server document, each by a listener and a router of its own, all by the same threads. Safe for
@@ -44,10 +45,15 @@ public final class Server implements AutoCloseable {
      * @throws IllegalArgumentException if a topology cannot be read, or a node of it has no address
      */
     public static Server start(ServerDocument document) throws IOException {
+        return start(document, FileTopologySource::open);
+    }
+
+    /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology file. The server closes them. */
+    public static Server start(ServerDocument document, Function<Path, TopologySource> sources) throws IOException {
         Server server = new Server(Threads.start(document.threads()));
         try {
             for (Cluster cluster : document.clusters()) {
-                server.add(cluster);
+                server.add(cluster, sources.apply(cluster.topology()));
             }
             return server;
         } catch (IOException | RuntimeException e) {
@@ -56,8 +62,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private void add(Cluster cluster) throws IOException {
-        TopologySource source = FileTopologySource.open(cluster.topology());
+    private void add(Cluster cluster, TopologySource source) throws IOException {
         try {
             served.add(new Served(cluster, source, RedisListener.start(threads, source, options(cluster))));
         } catch (IOException | RuntimeException e) {

@@ -2,27 +2,22 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.file.FileTopologySource;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** {@code --apply}: writes the new topology to the file that the old one came from, by compare-and-set. */
 final class ApplyOptions {
-
-    private static final Pattern COMMENT = Pattern.compile("(^\\uFEFF?|\\s)#");
 
     @Option(
             names = "--apply",
@@ -85,7 +80,7 @@ final class ApplyOptions {
                 return;
             }
             String owners = owners(file);
-            Path copy = copyIfCommented(file, before.epoch());
+            Path copy = CommentedCopy.of(file, before.epoch());
             try {
                 source.propose(before.epoch(), after).toCompletableFuture().join();
             } catch (CompletionException e) {
@@ -110,21 +105,6 @@ final class ApplyOptions {
         } catch (CompletionException e) {
             throw new Fault(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
-        }
-    }
-
-    /** Keeps a text with comments in a new file that only the user can read. It never replaces a file or follows a link. */
-    private static @Nullable Path copyIfCommented(Path file, long epoch) throws IOException {
-        byte[] text = DocumentFile.read(file);
-        if (!COMMENT.matcher(new String(text, StandardCharsets.UTF_8)).find()) {
-            return null;
-        }
-        String name = file.getFileName() + ".epoch-" + epoch;
-        Path copy = Files.write(Files.createTempFile(file.resolveSibling("."), name + "-", ""), text);
-        try {
-            return Files.move(copy, file.resolveSibling(name));
-        } catch (FileAlreadyExistsException e) {
-            return copy;
         }
     }
 

@@ -40,7 +40,7 @@ final class ServedDocument {
         }
         try (Logs logs = Logs.start(terminal.error(), log, System::nanoTime);
                 EndSignal signal = new EndSignal();
-                Server server = Server.start(document);
+                Server server = Server.start(document, EmbeddingSource::open);
                 Admin admin = admin(document.admin(), server)) {
             PageAddress.tell(terminal, admin, open);
             warn(document);

@@ -19,7 +19,7 @@ import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
-import dev.clockwise.topology.file.FileTopologySource;
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.topology.json.PublicAddress;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
@@ -40,8 +40,10 @@ import picocli.CommandLine.Option;
         description = {
             "Serves Redis clients: sends each command to the node that owns its key, and relays the replies in order.",
             "The nodes are those of a topology, whose addresses are redis://HOST:PORT; a file of it is watched, so that"
-                    + " nodes join, leave and move when it is replaced. Without a topology, nodes within this process"
-                    + " serve a demo, and their topology is written to a file that is printed, to be edited.",
+                    + " nodes join, leave and move when it is replaced. Without a topology, real Redis servers"
+                    + " are started for a demo, and their topology is written to a file that is printed, to be edited.",
+            "A node whose address is \"embedded\" gets a server too, which ends with the router. No Redis needs to be"
+                    + " installed. CLOCKWISE_REDIS can name the program.",
             "Keys with the same tag, as {u}:1 and {u}:2, have the same node where no topology says otherwise: in the demo,"
                     + " and in the ring of --nodes without --placement."
         },
@@ -62,9 +64,6 @@ public final class UpCommand implements Callable<Integer> {
     private static final int PORT = 7379;
     private static final int NODES = 4;
 
-    /** How often a file of a topology is looked at. */
-    private static final Duration LOOK = Duration.ofMillis(250);
-
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Terminal terminal;
@@ -82,7 +81,7 @@ public final class UpCommand implements Callable<Integer> {
             names = "--embedded",
             paramLabel = "N",
             description =
-                    "So many nodes within this process instead of a topology; they forget all at its end (default 4).")
+                    "Start so many Redis servers instead of reading a topology; they forget all at the end (default 4).")
     private @Nullable String embedded;
 
     @Option(names = "--port", paramLabel = "P", description = "Where to listen; 0 for any free port (default 7379).")
@@ -155,12 +154,12 @@ public final class UpCommand implements Callable<Integer> {
         }
         try (Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
                 EndSignal signal = new EndSignal();
-                EmbeddedNodes inside = inside();
+                DemoTopology inside = inside();
                 TopologySource source = source(inside);
                 RedisListener listener = RedisListener.start(source, options(at, loops));
                 Admin admin = admin(operators, listener)) {
             PageAddress.tell(terminal, admin, open);
-            tell(listener, admin, source.current(), inside);
+            tell(listener, admin, source, inside);
             signal.await();
             listener.drain(PATIENCE);
         } catch (IOException e) {
@@ -188,27 +187,28 @@ public final class UpCommand implements Callable<Integer> {
                         NodeOptions.of("clockwise-" + ProcessHandle.current().pid())));
     }
 
-    /** The nodes within this process; null where a topology names others. */
-    private @Nullable EmbeddedNodes inside() throws IOException {
+    /** The topology of the demo; null where the user names one. */
+    private @Nullable DemoTopology inside() throws IOException {
         return topology.namesNodes()
                 ? null
-                : EmbeddedNodes.start(embedded == null ? NODES : Numbers.whole("--embedded", embedded, 1, 1000, "4"));
+                : new DemoTopology(embedded == null ? NODES : Numbers.whole("--embedded", embedded, 1, EmbeddedServers.MOST, "4"));
     }
 
-    private TopologySource source(@Nullable EmbeddedNodes inside) {
+    private TopologySource source(@Nullable DemoTopology inside) {
         Path file = inside == null ? topology.file() : inside.file();
         return file == null
                 ? new FixedTopologySource(topology.readInlineTagged(terminal))
-                : FileTopologySource.builder(file).interval(LOOK).open();
+                : EmbeddingSource.open(file);
     }
 
-    private void tell(RedisListener listener, @Nullable Admin admin, Topology now, @Nullable EmbeddedNodes inside) {
+    private void tell(RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside) throws IOException, InterruptedException {
+        Topology now = source.current();
         int at = listener.address().getPort();
         terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
                 + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", epoch " + now.epoch());
         for (Node node : now.nodes()) {
             terminal.line("  " + Wording.id(node) + " at " + shownAddress(node)
-                    + (inside != null && inside.contains(node) ? ", within this process" : ""));
+                    + (source instanceof EmbeddingSource own && own.started(node) ? ", embedded " + RedisBinary.chosen() : ""));
         }
         if (inside != null) {
             terminal.line("topology in " + inside.file() + ": edit it, with a higher epoch, and it is adopted");

@@ -1,0 +1,119 @@
+package dev.clockwise.cli.up;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.local.RedisBinary;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The Redis servers that {@code up} started for one topology. One thread changes them; any thread may ask {@link #has}.
+ *
+ * <p>A server outlives its node, as any other server does. So commands on their way get their replies, and a change can be
+ * undone. It ends with the router, or earlier when a new server needs its room.
+ */
+final class EmbeddedServers implements AutoCloseable {
+
+    /** The address of a node that wants a server. */
+    static final String WORD = "embedded";
+
+    /** Each server is a process of some megabytes. A slip in a document must not start thousands. */
+    static final int MOST = 64;
+
+    /** With these commands, any user of this machine could run code as our user. Redis 7 forbids that by itself. */
+    private static final String[] BEFORE_7 =
+            "--user default on nopass ~* &* +@all -module -debug -config +config|get".split(" ", -1);
+
+    private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
+
+    static boolean areWantedBy(Topology topology) {
+        return topology.nodes().stream().anyMatch(EmbeddedServers::wants);
+    }
+
+    private static boolean wants(Node node) {
+        return WORD.equals(node.address());
+    }
+
+    /** Whether the node's server was started here. */
+    boolean has(Node node) {
+        return byAddress.containsKey(address(node));
+    }
+
+    /**
+     * The topology after {@code wanted}, with a real address in place of each word. A node keeps the running server that it
+     * has in {@code served}. Every other node gets a new, empty one.
+     */
+    Topology withAddresses(Topology wanted, Topology served) throws IOException, InterruptedException {
+        long count = wanted.nodes().stream().filter(node -> wants(node) || has(node)).count();
+        if (count > MOST) {
+            throw new IOException("at most " + MOST + " nodes may be embedded (was " + count + "): give the others an address");
+        }
+        if (byAddress.size() + wanted.nodes().stream().filter(EmbeddedServers::wants).count() > MOST) {
+            keepOnlyThoseOf(wanted, served);
+        }
+        List<Node> nodes = new ArrayList<>();
+        for (Node node : wanted.nodes()) {
+            if (wants(node)) {
+                String before = served.node(node.id()).map(EmbeddedServers::address).orElse("");
+                nodes.add(node.withAddress(runs(before) ? before : start()));
+            } else {
+                nodes.add(node);
+            }
+        }
+        return after(wanted, nodes);
+    }
+
+    /** The topology after this one, with the word in place of the address of each of these servers. */
+    Topology withWords(Topology topology) {
+        return after(topology, topology.nodes().stream().map(node -> has(node) ? node.withAddress(WORD) : node).toList());
+    }
+
+    private static Topology after(Topology topology, List<Node> nodes) {
+        return Topology.of(topology.rule(), nodes).withReplicas(topology.replicas()).withEpoch(topology.nextEpoch());
+    }
+
+    private boolean runs(String address) {
+        LocalRedis server = byAddress.get(address);
+        return server != null && server.process().isAlive();
+    }
+
+    private String start() throws IOException, InterruptedException {
+        while (true) {
+            LocalRedis server = RedisBinary.chosen().isAtLeast(7, 0) ? LocalRedis.start() : LocalRedis.start(BEFORE_7);
+            String address = "redis://" + LocalRedis.HOST + ":" + server.port();
+            if (byAddress.putIfAbsent(address, server) == null) {
+                return address;
+            }
+            server.close(); // It got the port of a server that died, and a node may still name that one.
+        }
+    }
+
+    private void keepOnlyThoseOf(Topology... topologies) {
+        Set<String> named = Stream.of(topologies)
+                .flatMap(topology -> topology.nodes().stream())
+                .map(EmbeddedServers::address)
+                .collect(Collectors.toSet());
+        byAddress.forEach((address, server) -> {
+            if (!named.contains(address)) {
+                server.close();
+            }
+        });
+        byAddress.keySet().retainAll(named);
+    }
+
+    private static String address(Node node) {
+        return String.valueOf(node.address());
+    }
+
+    @Override
+    public void close() {
+        keepOnlyThoseOf();
+    }
+}

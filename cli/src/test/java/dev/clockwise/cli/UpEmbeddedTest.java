@@ -1,0 +1,148 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Peer;
+import dev.clockwise.testkit.Talk;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code up} starts real servers, with and without an installed Redis, and leaves nothing behind. */
+@Timeout(120)
+class UpEmbeddedTest {
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @TempDir
+    private Path temporary = Path.of("");
+
+    private final List<Process> started = new ArrayList<>();
+
+    /** It leads a process group, as in a terminal. Its PATH is {@code folder} alone. */
+    private Process up(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Peer.named("setsid").require().toString(),
+                Peer.named("env").require().toString(),
+                "--default-signal=INT", // a build in the background ignores it, and children inherit that
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + temporary,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Clockwise.class.getName(),
+                "up"));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("PATH", folder.toString());
+        builder.environment().remove("CLOCKWISE_REDIS");
+        Process process = builder.start();
+        started.add(process);
+        return process;
+    }
+
+    @AfterEach
+    void end() {
+        started.forEach(Process::destroyForcibly);
+    }
+
+    /** Connects to the port in the next line that begins so. */
+    private static Talk connect(Process up, String beginning) throws IOException {
+        BufferedReader out = up.inputReader(StandardCharsets.UTF_8);
+        List<String> others = new ArrayList<>();
+        for (String line = out.readLine(); line != null; line = out.readLine()) {
+            if (line.startsWith(beginning)) {
+                return new Talk(Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1")));
+            }
+            others.add(line);
+        }
+        throw new AssertionError("it ended: " + others);
+    }
+
+    /** A minus before the process id sends the signal to the whole group. */
+    private static void signal(Process up, String kill) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", kill + up.pid()).start().waitFor()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, kill -INT -, 130", "true, 'kill -TERM ', 143", "true, kill -KILL -, 137",
+        "false, kill -INT -, 130", "false, 'kill -TERM ', 143", "false, 'kill -KILL ', 137"
+    })
+    void itServesAndLeavesNothing(boolean installed, String kill, int code) throws Exception {
+        if (installed) {
+            Files.createSymbolicLink(folder.resolve("redis-server"), RedisServer.version().path());
+        }
+        Process up = up("--port", "0", "--admin-port", "off", "--threads", "1");
+        try (Talk client = connect(up, "serving");
+                Talk node = connect(up, "  node-1")) {
+            assertThat(client.ask("MSET a 1 b 2 c 3 d 4")).isEqualTo("+OK\r\n");
+            assertThat(node.ask("INFO server")).contains("executable:" + (installed ? folder : temporary));
+            assertThat(node.ask("CONFIG SET dir /")).startsWith("-");
+            assertThat(node.ask("CONFIG GET maxmemory")).startsWith("*2");
+        }
+        Files.deleteIfExists(folder.resolve("redis-server")); // JUnit warns of links
+        List<ProcessHandle> children = up.descendants().toList();
+        assertThat(children).hasSizeGreaterThan(4);
+        assertThat(temporary).isNotEmptyDirectory();
+
+        signal(up, kill);
+        assertThat(up.waitFor()).isEqualTo(code);
+        // An orphan that has ended has no command. It counts as alive until somebody reaps it.
+        while (children.stream().anyMatch(child -> child.info().command().isPresent())) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
+    void aServerDocumentGetsServersThatAnswerUntilTheRouterHasDrained() throws Exception {
+        Path topology = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: embedded }]");
+        Path document = Files.writeString(
+                folder.resolve("server.yaml"),
+                "clockwise: 1\nadmin: off\ndrain: 60s\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: t.yaml }]");
+        Process up = up("-c", document.toString());
+        try (Talk client = connect(up, "serving");
+                Talk node = new Talk(Integer.parseInt(Files.readString(topology).replaceFirst("(?s).*\\.1:(\\d+).*", "$1")))) {
+            client.send("BLPOP", "list", "0");
+            while (!node.ask("INFO clients").contains("blocked_clients:1")) {
+                TimeUnit.MILLISECONDS.sleep(10);
+            }
+            signal(up, "kill -INT -");
+            assertThat(up.inputReader(StandardCharsets.UTF_8).lines().anyMatch(line -> line.contains("takes no more clients"))).isTrue();
+            node.send("RPUSH", "list", "last");
+            assertThat(client.read()).asString(StandardCharsets.UTF_8).endsWith("last\r\n");
+        }
+        assertThat(up.waitFor()).isEqualTo(130);
+        assertThat(topology).content().contains("embedded").doesNotContain("127.0.0.1");
+    }
+
+    @Test
+    void planAddsAnEmbeddedNode() throws Exception {
+        Path file = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: '127.0.0.1:1' }]");
+        Process up = up("-t", file.toString(), "--port", "0", "--admin-port", "off");
+        try (Talk client = connect(up, "serving")) {
+            CommandRun plan = CommandRun.of("plan", "-t", file.toString(), "--remove", "a", "--add", "b", "--address", "b=embedded", "--apply");
+            assertThat(plan.code()).as(plan.err()).isZero();
+            while (!client.ask("SET k v").equals("+OK\r\n")) {
+                TimeUnit.MILLISECONDS.sleep(10);
+            }
+        }
+        assertThat(file).content().contains("redis://127.0.0.1:").doesNotContain("embedded");
+        signal(up, "kill -TERM ");
+        assertThat(up.waitFor()).isEqualTo(143);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.clockwise.cli.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class EmbeddingSourceTest implements TopologySource.Listener {
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final BlockingQueue<Topology> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<RuntimeException> problems = new LinkedBlockingQueue<>();
+
+    @Override
+    public void onTopology(Topology topology) {
+        told.add(topology);
+    }
+
+    @Override
+    public void onError(RuntimeException problem) {
+        problems.add(problem);
+    }
+
+    /** The embedded nodes n1, n2 and so on. */
+    private Path write(int epoch, int nodes) throws IOException {
+        return Files.writeString(
+                folder.resolve("t.yaml"),
+                IntStream.rangeClosed(1, nodes)
+                        .mapToObj(i -> "  - { id: n" + i + ", address: embedded }\n")
+                        .collect(Collectors.joining("", "# mine\nclockwise: 1\nepoch: " + epoch + "\nnodes:\n", "")));
+    }
+
+    private static String ask(Topology topology, String id, String command) throws IOException {
+        try (Talk talk = new Talk(URI.create(String.valueOf(topology.node(id).orElseThrow().address())).getPort())) {
+            return talk.ask(command).strip();
+        }
+    }
+
+    @Test
+    void theFileHasAddressesMeanwhileAndCanBeServedAgain() throws Exception {
+        Path file = write(1, 2);
+        Topology written = TopologyDocument.read(file);
+        for (int epoch : new int[] {3, 5}) {
+            Topology served;
+            try (EmbeddingSource source = EmbeddingSource.open(file)) {
+                served = source.current();
+                assertThat(TopologyDocument.read(file)).isEqualTo(served);
+                assertThat(ask(served, "n1", "INCR k")).isEqualTo(":1");
+                assertThat(ask(served, "n2", "INCR k")).isEqualTo(":1");
+            }
+            assertThatThrownBy(() -> ask(served, "n1", "PING")).isInstanceOf(ConnectException.class);
+            assertThat(TopologyDocument.read(file)).isEqualTo(written.withEpoch(epoch));
+        }
+        assertThat(folder.resolve("t.yaml.epoch-1")).content().startsWith("# mine");
+    }
+
+    @Test
+    void aChangeJustBeforeTheEndIsNotLost() throws Exception {
+        Path file = write(1, 1);
+        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+            Files.writeString(file, "clockwise: 1\nepoch: 9\nnodes: [{ id: n1, address: '"
+                    + source.current().nodes().get(0).address() + "' }, { id: other, address: 'h:1' }]");
+        }
+        assertThat(TopologyDocument.read(file).nodes()).extracting(Node::address).containsExactly("embedded", "h:1");
+    }
+
+    @Test
+    void aNodeKeepsItsServerUntilItLeavesOrTheServerDies() throws Exception {
+        try (EmbeddingSource source = EmbeddingSource.open(write(1, 3))) {
+            var unused = source.watch(this);
+            Topology first = told.take();
+            assertThat(ask(first, "n1", "INCR k")).isEqualTo(":1");
+            assertThat(ask(first, "n2", "INCR k")).isEqualTo(":1");
+            source.propose(first.epoch(), first.minus("n2")).toCompletableFuture().get();
+            assertThat(told.take().nodes()).hasSize(2);
+            String pid = ask(first, "n3", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
+            ProcessHandle third = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+            third.destroyForcibly();
+            third.onExit().get();
+
+            write(10, 3);
+            Topology next = told.take();
+            assertThat(next.epoch()).isEqualTo(11);
+            assertThat(ask(next, "n1", "INCR k")).isEqualTo(":2");
+            assertThat(ask(next, "n2", "INCR k")).isEqualTo(":1");
+            assertThat(ask(next, "n3", "INCR k")).isEqualTo(":1");
+            assertThat(ask(first, "n2", "INCR k")).as("the server of a node that left").isEqualTo(":2");
+        }
+    }
+
+    @Test
+    void problemsAreToldAndTheTopologyStays() throws Exception {
+        assertThatThrownBy(() -> EmbeddingSource.open(write(1, 65))).hasMessageContaining("at most 64");
+        try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
+            var unused = source.watch(this);
+            write(5, 65);
+            assertThat(problems.take()).hasMessageContaining("at most 64 nodes may be embedded (was 65)");
+            write(1, 1);
+            assertThat(problems.take()).hasMessageContaining("epoch must not run back");
+            assertThat(source.current()).isEqualTo(told.take());
+            write(6, 2);
+            assertThat(ask(told.take(), "n2", "PING")).isEqualTo("+PONG");
+        }
+    }
+
+    @Test
+    void serversOfNodesThatLeftMakeRoom() throws Exception {
+        long before = ProcessHandle.current().children().count();
+        try (EmbeddedServers servers = new EmbeddedServers()) {
+            Topology wanted = TopologyDocument.read(write(1, 64));
+            Topology served = Topology.of(servers.withAddresses(wanted, wanted).nodes().get(0));
+            Topology next = servers.withAddresses(served.plus(Node.of("new").withAddress("embedded")), served);
+            assertThat(ask(next, "n1", "PING")).isEqualTo("+PONG");
+            assertThat(ProcessHandle.current().children().count()).as("two servers, and perhaps the guard of the binary").isLessThanOrEqualTo(before + 3);
+        }
+    }
+}
