@@ -29,6 +29,7 @@
     <module>wire</module>
     <module>embedded</module>
     <module>router</module>
+    <module>mover</module>
     <module>server</module>
     <module>cli</module>
     <module>bench</module>
@@ -184,6 +185,11 @@
       <dependency>
         <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-router</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-mover</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

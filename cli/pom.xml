@@ -20,6 +20,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-mover</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-topology</artifactId>
     </dependency>
     <dependency>
@@ -84,6 +88,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

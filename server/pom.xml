@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-mover</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-router</artifactId>
     </dependency>
     <dependency>

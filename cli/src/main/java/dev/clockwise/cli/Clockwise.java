@@ -1,6 +1,7 @@
 package dev.clockwise.cli;
 
 import dev.clockwise.cli.adopt.AdoptCommand;
+import dev.clockwise.cli.audit.AuditCommand;
 import dev.clockwise.cli.balance.BalanceCommand;
 import dev.clockwise.cli.check.CheckCommand;
 import dev.clockwise.cli.compare.CompareCommand;
@@ -44,7 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  clockwise owner --nodes cache-1,cache-2,cache-3 user:42",
             "  clockwise plan --nodes cache-1,cache-2,cache-3 --add cache-4",
             "",
-            "Exit codes: 0 fine; 1 a key has no owner, keys move between nodes that did not change, check found"
+            "Exit codes: 0 fine; 1 a key has no owner, keys move between nodes that did not change, check or audit found"
                     + " something, diff a difference, or import left out what may change owners; 2 bad input, or a"
                     + " failed read or write.",
             "Completion for bash and zsh: source <(clockwise completion)"
@@ -91,6 +92,7 @@ public final class Clockwise implements Runnable {
                 new ExplainCommand(terminal),
                 new BalanceCommand(terminal),
                 new PlanCommand(terminal),
+                new AuditCommand(terminal),
                 new CompareCommand(terminal),
                 new CheckCommand(terminal),
                 new DiffCommand(terminal),

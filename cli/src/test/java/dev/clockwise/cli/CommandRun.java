@@ -25,6 +25,15 @@ record CommandRun(int code, byte[] out, String err) {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
+    static {
+        System.setProperty("CLOCKWISE_ASK", "loopback"); // the addresses in examples are not ours
+    }
+
+    /** Runs as at a terminal, where a person types this. */
+    static CommandRun typing(InputStream in, String... arguments) {
+        return run(in, true, arguments);
+    }
+
     /** Runs with nothing on standard input. */
     static CommandRun of(String... arguments) {
         return withInput(new byte[0], arguments);

@@ -30,6 +30,7 @@ class HelpTest {
                 "adopt",
                 "dialects",
                 "diff",
+                "audit",
                 "up"
             })
     void everyVerbShowsExamples(String verb) {
@@ -115,6 +116,7 @@ class HelpTest {
                                 "",
                                 "up",
                                 "password",
+                                "audit",
                                 "owner",
                                 "explain",
                                 "balance",
@@ -134,7 +136,7 @@ class HelpTest {
     void exitCodesAreAsToldInHelp() {
         assertThat(String.join(" ", CommandRun.of("--help").lines()))
                 .contains(
-                        "1 a key has no owner, keys move between nodes that did not change, check found something, diff a"
+                        "1 a key has no owner, keys move between nodes that did not change, check or audit found something, diff a"
                                 + " difference, or import left out what may change owners;");
         CommandRun fewer = CommandRun.of("owner", "--nodes", "a,b", "-n", "3", "k");
         assertThat(fewer.err()).startsWith("warning: 3 nodes a key were asked for");
@@ -189,7 +191,7 @@ class HelpTest {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(13)
+                .hasSize(14)
                 .allMatch(line -> line.endsWith("."), "ends as a sentence does");
     }
 

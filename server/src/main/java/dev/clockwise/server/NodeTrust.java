@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** By which authorities nodes are trusted that speak TLS. Stateless. */
-final class NodeTrust {
+public final class NodeTrust {
 
     private NodeTrust() {}
 
@@ -17,7 +17,7 @@ final class NodeTrust {
      * @param authorities certificates in PEM
      * @throws IOException if the file cannot be read, or holds none; told in one line
      */
-    static SslContext in(Path authorities) throws IOException {
+    public static SslContext in(Path authorities) throws IOException {
         try {
             return SslContextBuilder.forClient()
                     .sslProvider(SslProvider.JDK)

@@ -1,5 +1,8 @@
 package dev.clockwise.server;
 
+import dev.clockwise.mover.Nameplates;
+import dev.clockwise.mover.OldValueWatch;
+import dev.clockwise.mover.OldValues;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
 import dev.clockwise.router.redis.Clients;
@@ -36,6 +39,8 @@ public final class RedisListener implements AutoCloseable {
     private final Threads threads;
     private final boolean ownsThreads;
     private final Fleet fleet;
+    private final OldValueWatch oldValues;
+    private final Nameplates nameplates;
     private final String cluster;
     private final int mostClients;
     private final Clients clients = new Clients();
@@ -51,6 +56,8 @@ public final class RedisListener implements AutoCloseable {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
         this.fleet = fleet;
+        oldValues = OldValueWatch.of(fleet);
+        nameplates = new Nameplates(fleet, options.standInLife());
         cluster = options.cluster();
         mostClients = options.front().limits().clients();
         front = new Front(
@@ -141,6 +148,16 @@ public final class RedisListener implements AutoCloseable {
         return fleet;
     }
 
+    /** From now on each node shows what is served there, so that an audit may remove stray keys. Call it once. */
+    public void showNameplates() {
+        nameplates.start();
+    }
+
+    /** The old values that the last change of the placement brought back. */
+    public OldValues oldValues() {
+        return oldValues.latest();
+    }
+
     /** Its clients. */
     public Clients clients() {
         return clients;
@@ -182,6 +199,7 @@ public final class RedisListener implements AutoCloseable {
         }
         await(channel.close());
         note.close();
+        nameplates.close();
         fleet.close();
         if (ownsThreads) {
             threads.close();

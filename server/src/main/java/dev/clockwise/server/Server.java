@@ -64,7 +64,9 @@ public final class Server implements AutoCloseable {
 
     private void add(Cluster cluster, TopologySource source) throws IOException {
         try {
-            served.add(new Served(cluster, source, RedisListener.start(threads, source, options(cluster))));
+            RedisListener listener = RedisListener.start(threads, source, options(cluster));
+            served.add(new Served(cluster, source, listener));
+            listener.showNameplates();
         } catch (IOException | RuntimeException e) {
             source.close();
             throw e;

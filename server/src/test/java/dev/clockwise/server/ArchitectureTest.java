@@ -24,6 +24,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise",
                         "dev.clockwise.topology..",
                         "dev.clockwise.hash",
+                        "dev.clockwise.mover",
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",

@@ -11,6 +11,7 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.plan.PlanReport.Side;
+import dev.clockwise.mover.OldValues;
 import dev.clockwise.placement.Arcs;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class PlanAnalysis {
         this.changes = changes;
     }
 
-    PlanReport report(NamedTopology before, NamedTopology after, int copies) {
+    PlanReport report(NamedTopology before, NamedTopology after, int copies, OldValues oldValues) {
         return new PlanReport(
                 side(before, movement.before()),
                 side(after, movement.after()),
@@ -49,6 +50,7 @@ final class PlanAnalysis {
                 copies > 1 && hasArcs() ? movement.copies(copies) : null,
                 counts == null ? 0 : counts.keys(),
                 counts == null ? List.of() : counts.examples(),
+                oldValues,
                 warning());
     }
 

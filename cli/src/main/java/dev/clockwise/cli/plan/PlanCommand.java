@@ -14,6 +14,7 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.OldValues;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Wording;
@@ -95,6 +96,9 @@ public final class PlanCommand implements Callable<Integer> {
     @Mixin
     private ApplyOptions apply = new ApplyOptions();
 
+    @Mixin
+    private AskOption ask = new AskOption();
+
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
 
@@ -113,6 +117,7 @@ public final class PlanCommand implements Callable<Integer> {
         try {
             PlanReport report = planAndWrite(before, after);
             print(report);
+            AskOption.tell(report.oldValues(), apply.allows(report), terminal);
             return finish(report);
         } catch (Fault e) {
             written.forEach(terminal::tell); // the user must learn what has happened before the fault
@@ -130,7 +135,8 @@ public final class PlanCommand implements Callable<Integer> {
             Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
-            PlanReport report = Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed));
+            OldValues old = Phase.of(terminal, "asking the nodes", () -> ask.oldValues(movement));
+            PlanReport report = Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
             writeDrafts(files, report, movement, after.topology());
             if (apply.allows(report)) {
                 ApplyOptions.apply(Objects.requireNonNull(origin()), before.topology(), after.topology(), written::add);

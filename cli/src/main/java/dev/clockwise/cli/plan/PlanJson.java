@@ -57,6 +57,7 @@ final class PlanJson {
                 }));
         json.count("arcs", report.arcs() == 0 ? null : report.movedArcs());
         copies(report.copies());
+        json.object("oldValues", () -> report.oldValues().write(json));
     }
 
     private void side(String name, Side side) {

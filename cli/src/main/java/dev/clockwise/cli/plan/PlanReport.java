@@ -4,6 +4,7 @@ import dev.clockwise.CopyMovement;
 import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
+import dev.clockwise.mover.OldValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param copies null if a key has one copy, or if the rule has no arcs
  * @param keys how many of the user's keys were counted; 0 without {@code --keys}
  * @param coldKeys the first of the user's keys that move
+ * @param oldValues keys that nodes hold before they gain them
  * @param warning null if the change is harmless
  */
 record PlanReport(
@@ -35,6 +37,7 @@ record PlanReport(
         @Nullable CopyMovement copies,
         long keys,
         List<String> coldKeys,
+        OldValues oldValues,
         @Nullable String warning) {
 
     /** The topology before or after the change. */

@@ -17,6 +17,7 @@ import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
+import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.local.RedisBinary;
@@ -158,6 +159,7 @@ public final class UpCommand implements Callable<Integer> {
                 TopologySource source = source(inside);
                 RedisListener listener = RedisListener.start(source, options(at, loops));
                 Admin admin = admin(operators, listener)) {
+            listener.showNameplates();
             PageAddress.tell(terminal, admin, open);
             tell(listener, admin, source, inside);
             signal.await();

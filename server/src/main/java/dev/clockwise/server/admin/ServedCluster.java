@@ -1,10 +1,12 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.mover.OldValues;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.redis.Clients;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.front.Refusals;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A cluster that an admin tells about.
@@ -16,6 +18,7 @@ import java.util.function.BooleanSupplier;
  * @param clients who sends commands to its router
  * @param refusals how many clients were refused or closed
  * @param mostClients so many clients may be there at a time
+ * @param oldValues what the last change of the placement brought back
  * @param draining whether no more clients are accepted
  */
 record ServedCluster(
@@ -26,6 +29,7 @@ record ServedCluster(
         Clients clients,
         Refusals refusals,
         int mostClients,
+        Supplier<OldValues> oldValues,
         BooleanSupplier draining) {
 
     /** What a listener serves. */
@@ -38,6 +42,7 @@ record ServedCluster(
                 listener.clients(),
                 listener.refusals(),
                 listener.mostClients(),
+                listener::oldValues,
                 listener::isDraining);
     }
 }

@@ -41,6 +41,7 @@ final class TopologyPage implements Page {
                                     document.text("id", state.node().id());
                                     state.write(document);
                                 }))
+                        .object("oldValues", () -> cluster.oldValues().get().write(document))
                         .raw("document", TopologyDocument.write(shown(topology), DocumentFormat.JSON)));
     }
 

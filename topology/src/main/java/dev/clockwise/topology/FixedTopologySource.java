@@ -1,19 +1,16 @@
-package dev.clockwise.cli.up;
+package dev.clockwise.topology;
 
 import dev.clockwise.Topology;
-import dev.clockwise.topology.NoActiveNode;
-import dev.clockwise.topology.Subscription;
-import dev.clockwise.topology.TopologyFeed;
-import dev.clockwise.topology.TopologySource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The source of a topology that no file has, so that nothing changes it. Safe for any thread. */
-final class FixedTopologySource implements TopologySource {
+public final class FixedTopologySource implements TopologySource {
 
     private final TopologyFeed feed;
 
-    FixedTopologySource(Topology topology) {
+    /** A source that always has this topology. */
+    public FixedTopologySource(Topology topology) {
         feed = new TopologyFeed("the topology of the command line", topology);
     }
 

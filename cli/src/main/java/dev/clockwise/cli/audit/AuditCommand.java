@@ -1,0 +1,162 @@
+package dev.clockwise.cli.audit;
+
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.Numbers;
+import dev.clockwise.cli.options.TopologyOptions;
+import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.Audit;
+import dev.clockwise.mover.Removal;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.server.NodeTrust;
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.text.Wording;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code clockwise audit}: the keys that lie where their owner is not. */
+@Command(
+        name = "audit",
+        description = {
+            "Counts the keys that lie on a Redis node that does not own them.",
+            "A change of the topology leaves such stray keys behind, and a later change can bring their old values back. Nothing is changed without --remove."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  clockwise audit -t topology.yaml",
+            "  clockwise audit -t topology.yaml --remove",
+            "",
+            "Exit code 1 where stray keys are left or the budget ended the walk; 2 where a node could not be read or the removal was stopped. See docs/audit.md."
+        })
+public final class AuditCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Option(names = {"-t", "--topology"}, required = true, paramLabel = "FILE", description = "The topology that the routers serve.")
+    private Path file = Path.of("");
+
+    @Option(names = "--budget", paramLabel = "KEYS", description = "Look at about so many keys on each server (default 1000000).")
+    private String budget = "1000000";
+
+    @Option(names = "--remove", description = "Delete the stray keys, after asking.")
+    private boolean remove;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean yes;
+
+    @Option(names = "--trust-file", description = "Remove even if no router confirms that it serves this topology.")
+    private boolean trusted;
+
+    @Option(names = "--nodes-ca", paramLabel = "FILE", description = "Trust nodes with TLS by these certificates (PEM).")
+    private @Nullable Path authorities;
+
+    @Option(names = "--json", description = "One JSON document.")
+    private boolean json;
+
+    public AuditCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        int most = Numbers.whole("--budget", budget, 1, 1_000_000_000, "1000000");
+        checkOptions();
+        Topology topology = TopologyOptions.readFile(file).topology();
+        TopologyOptions.requireActive(topology);
+        Placement placement = TopologyOptions.place(terminal, topology);
+        try (Audit audit = Phase.of(terminal, "walking the nodes", () -> Audit.walk(placement, most, this::withTrust))) {
+            AuditReport report = new AuditReport(file.toString(), topology.epoch(), most, audit.counts());
+            if (!json) {
+                print(() -> AuditText.print(report, terminal));
+            }
+            report.problems().forEach(terminal::warn);
+            Removal.Outcome outcome = remove && report.stray() > 0
+                    ? audit.removal(() -> holds(topology), trusted).run(() -> consents(report))
+                    : new Removal.Outcome(0, 0, null);
+            return finish(report, outcome);
+        }
+    }
+
+    private void checkOptions() {
+        if (!remove && (yes || trusted)) {
+            throw new Fault("--yes and --trust-file go with --remove: add that, or leave them out");
+        }
+        if (remove && !yes && !terminal.typed()) {
+            throw new Fault("--remove asks first, and standard input is no terminal: add --yes; nothing was removed");
+        }
+        if (remove && Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new Fault("--remove needs a regular file (was " + file + "): name the one that the routers serve; nothing was removed");
+        }
+    }
+
+    private NodeOptions withTrust(NodeOptions options) {
+        try {
+            return authorities == null ? options : options.withTls(NodeTrust.in(authorities));
+        } catch (IOException e) {
+            throw new Fault(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** An edit by hand may leave the epoch as it was, so the whole topology is compared. */
+    private boolean holds(Topology topology) {
+        try {
+            return TopologyDocument.read(file).equals(topology);
+        } catch (DocumentException e) {
+            return false;
+        }
+    }
+
+    private boolean consents(AuditReport report) {
+        if (report.onlyCopies() > 0) {
+            terminal.warn(AuditText.onlyCopies(report));
+        }
+        if (yes) {
+            return true;
+        }
+        terminal.tell("Delete " + Wording.plural(report.stray(), "stray key") + "? Type yes or no.");
+        try {
+            String answer = new BufferedReader(new InputStreamReader(terminal.in(), StandardCharsets.UTF_8)).readLine();
+            return answer != null && answer.strip().matches("(?i)y|yes");
+        } catch (IOException e) {
+            throw new Fault("could not read the answer (" + e.getMessage() + "): use --yes; nothing was removed", e);
+        }
+    }
+
+    private int finish(AuditReport report, Removal.Outcome outcome) {
+        if (json) {
+            print(() -> AuditJson.print(report, outcome, terminal));
+        } else if (report.stray() > 0 && !remove) {
+            print(() -> terminal.line("Add --remove to delete them."));
+        } else if (report.stray() > 0 && outcome.stopped() == null) {
+            print(() -> AuditText.printRemoval(report, outcome, terminal));
+        }
+        if (outcome.stopped() != null) {
+            throw new Fault(outcome.stopped() + "; " + Wording.plural(outcome.removed(), "key was", "keys were") + " removed before that");
+        }
+        if (!report.problems().isEmpty()) {
+            return Exit.FAULT;
+        }
+        return report.isComplete() && outcome.gone() == report.stray() ? Exit.FINE : Exit.FOUND;
+    }
+
+    private void print(Runnable printing) {
+        try {
+            printing.run();
+            terminal.out().flush();
+        } catch (Output.ReaderGone ignored) {
+            // The exit code must still tell whether stray keys are left.
+        }
+    }
+}

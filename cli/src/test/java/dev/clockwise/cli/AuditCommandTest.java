@@ -1,0 +1,249 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.log.LogFormat;
+import dev.clockwise.cli.log.Logs;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.Server;
+import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.file.FileTopologySource;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A router serves a and b. Then c joins, and 3,200 keys stay behind with the value "old". */
+class AuditCommandTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final List<String> MOVED = keys(true, 3200);
+    private static final List<String> KEPT = keys(false, 800);
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+    private final List<RedisServer> servers = new ArrayList<>();
+    private final Path file;
+    private final Server router;
+    private final Admin admin;
+    private final Talk client;
+
+    AuditCommandTest(@TempDir Path folder) throws IOException, InterruptedException {
+        for (int i = 0; i < 3; i++) {
+            servers.add(open(RedisServer.start()));
+        }
+        file = folder.resolve("topology.yaml");
+        write(file, Topology.of(Node.of("a").withAddress(address(0)), Node.of("b").withAddress(address(1))));
+        open(Logs.start(new PrintStream(log, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime));
+        router = open(Server.start(ServerDocument.parse(
+                "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: topology.yaml }]\n", folder.resolve("server.yaml"))));
+        RedisListener listener = router.clusters().get(0).listener();
+        admin = open(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "test")));
+        client = open(new Talk(listener.address().getPort()));
+    }
+
+    @BeforeEach
+    void join() throws IOException {
+        set(MOVED, "old");
+        set(KEPT, "kept");
+        assertThat(apply("--add c --address c=" + address(2)).err()).doesNotContain("warning");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    @Test
+    void withoutAnAuditOldValuesComeBackAndAllSaySo() throws IOException {
+        set(MOVED, "new");
+        assertThat(oldValues(served())).isZero();
+        assertThat(oldValues(run("plan", "--remove c --json").json())).isEqualTo(3200);
+        assertThat(run("plan", "--remove c --ask none").err()).isEmpty();
+
+        assertThat(apply("--remove c").err()).contains("warning: node \"a\" already holds", "node \"b\"");
+        assertThat(count(MOVED, "old")).isEqualTo(3200);
+        await().atMost(PATIENCE).until(() -> oldValues(served()) > 0);
+        assertThat(log.toString(StandardCharsets.UTF_8)).containsPattern("epoch 3: node .* already holds");
+    }
+
+    @Test
+    void afterAnAuditNoOldValueComesBack() throws IOException {
+        set(MOVED, "new");
+        CommandRun found = run("audit", "");
+        assertThat(found.text()).contains("3,200 stray keys among 7,200 keys (counted)");
+        assertThat(found.code()).isOne();
+
+        CommandRun removed = run("audit", "--remove --yes --json");
+        assertThat(removed.err()).isEmpty();
+        assertThat(removed.json().get("removed").asInt()).isEqualTo(3200);
+        assertThat(removed.code()).isZero();
+        assertThat(count(MOVED, "new")).isEqualTo(3200);
+        assertThat(run("audit", "").code()).isZero();
+        CommandRun part = run("audit", "--budget 1");
+        assertThat(part.text()).contains("0 stray keys", "Not all keys were seen: raise --budget");
+        assertThat(part.code()).isOne();
+
+        assertThat(apply("--weight c=0").err()).doesNotContain("warning");
+        assertThat(run("audit", "--remove --yes").text()).as("c is drained").contains("Removed 3,200 keys.");
+        assertThat(apply("--remove c").err()).isEmpty();
+        assertThat(count(MOVED, "old")).isZero();
+        assertThat(count(KEPT, "kept")).isEqualTo(800);
+        assertThat(log.toString(StandardCharsets.UTF_8)).doesNotContain("already holds");
+    }
+
+    @Test
+    void itAsksAndNoticesAChangeMeanwhile() throws IOException {
+        assertThat(run("audit", "--remove").err()).contains("add --yes; nothing was removed");
+        CommandRun no = answering("no", () -> {});
+        assertThat(no.err()).containsSubsequence("3,200 stray keys are the only copy", "Delete 3,200 stray keys?");
+        assertThat(no.code()).isOne();
+
+        CommandRun late = answering("yes", () -> apply("--remove c"));
+        assertThat(late.err()).contains("the topology has changed", "0 keys were removed");
+        assertThat(late.code()).isEqualTo(2);
+        assertThat(count(MOVED, "old")).isEqualTo(3200);
+    }
+
+    @Test
+    void onlyTheFileThatRoutersServeRemoves() throws IOException {
+        try (Talk node = servers.get(0).connect()) {
+            node.ask("CLIENT KILL TYPE normal");
+        }
+        awaitNameplates();
+        Topology now = TopologyDocument.read(file);
+        Topology swapped = now.with(Node.of("a").withAddress(address(1))).with(Node.of("b").withAddress(address(0)));
+        for (Topology other : List.of(now.minus("b"), swapped.withEpoch(now.epoch()))) {
+            Path copy = write(file.resolveSibling("other.yaml"), other);
+            assertThat(CommandRun.of("audit", "-t", copy.toString(), "--remove", "--yes", "--trust-file").err()).contains("serves another topology", "0 keys were removed");
+        }
+        assertThat(count(KEPT, "kept")).isEqualTo(800);
+
+        router.close();
+        assertThat(run("audit", "--remove --yes").err()).contains("no router is connected", "--trust-file");
+        try (Talk silent = servers.get(0).connect()) {
+            silent.ask("CLIENT SETNAME " + NodeOptions.of("library").name());
+            assertThat(run("audit", "--remove --yes").err()).contains("does not tell what it serves");
+            assertThat(run("audit", "--remove --yes --trust-file").text()).contains("Removed 3,200 keys.");
+        }
+    }
+
+    @Test
+    void aNodeOutOfReachFailsAnAuditButNoPlan() throws IOException {
+        servers.get(2).close();
+        CommandRun audit = run("audit", "");
+        assertThat(audit.text()).contains("Not all keys were seen: 1 server could not be read.");
+        assertThat(audit.code()).isEqualTo(2);
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            CommandRun plan = run("plan", "--weight c=2 --add d --address d=127.0.0.1:" + silent.getLocalPort());
+            assertThat(plan.err()).matches("note: could not check c.* d for old values\n");
+            assertThat(plan.code()).isZero();
+        }
+    }
+
+    private CommandRun run(String verb, String options) {
+        return CommandRun.of(Stream.concat(Stream.of(verb, "-t", file.toString()), Stream.of(options.split(" ", -1))).filter(word -> !word.isEmpty()).toArray(String[]::new));
+    }
+
+    private CommandRun answering(String answer, Runnable meanwhile) {
+        InputStream typed = new ByteArrayInputStream((answer + "\n").getBytes(StandardCharsets.UTF_8)) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                meanwhile.run();
+                return super.read(into, offset, length);
+            }
+        };
+        return CommandRun.typing(typed, "audit", "-t", file.toString(), "--remove");
+    }
+
+    private CommandRun apply(String change) {
+        CommandRun run = run("plan", change + " --apply");
+        assertThat(run.code()).as(run.err()).isZero();
+        ((FileTopologySource) router.clusters().get(0).source()).refresh();
+        awaitNameplates();
+        return run;
+    }
+
+    private void awaitNameplates() {
+        Topology now = TopologyDocument.read(file);
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            for (Node node : now.nodes()) {
+                try (Talk talk = new Talk(NodeAddress.of(node).port())) {
+                    assertThat(talk.ask("CLIENT LIST")).doesNotContain("changing").contains(node.isActive() ? ",epoch:" + now.epoch() : "");
+                }
+            }
+        });
+    }
+
+    private JsonNode served() throws IOException {
+        try (InputStream in = URI.create(admin.url() + "/topology").toURL().openStream()) {
+            return JsonMapper.builder().build().readTree(in);
+        }
+    }
+
+    private static int oldValues(JsonNode document) {
+        return document.get("oldValues").get("found").valueStream().mapToInt(node -> node.get("keys").asInt()).sum();
+    }
+
+    private void set(List<String> keys, String value) throws IOException {
+        assertThat(client.ask("MSET " + String.join(" " + value + " ", keys) + " " + value)).startsWith("+OK");
+    }
+
+    private long count(List<String> keys, String value) throws IOException {
+        String reply = client.ask("MGET " + String.join(" ", keys));
+        assertThat(reply).startsWith("*" + keys.size());
+        return reply.lines().filter(value::equals).count();
+    }
+
+    private static List<String> keys(boolean moved, int count) {
+        Placement ring = Placement.ring("a", "b", "c");
+        return IntStream.range(0, 20_000).mapToObj(i -> "user:" + i).filter(key -> ring.owner(key).id().equals("c") == moved).limit(count).toList();
+    }
+
+    private static Path write(Path to, Topology topology) throws IOException {
+        return Files.writeString(to, TopologyDocument.write(topology, DocumentFormat.YAML));
+    }
+
+    private String address(int server) {
+        return "redis://127.0.0.1:" + servers.get(server).port();
+    }
+
+    private <T extends AutoCloseable> T open(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+}

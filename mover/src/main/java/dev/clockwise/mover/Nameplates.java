@@ -1,0 +1,94 @@
+package dev.clockwise.mover;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows at each node what a router serves there, so that an {@link Audit} deletes nothing by another topology. It costs one
+ * idle connection to each node. Its state lives in one event loop.
+ */
+public final class Nameplates implements AutoCloseable {
+    private final Nodes nodes;
+    private final long standInMillis;
+    private final Map<Node, Shown> shown = new HashMap<>();
+
+    /** The latest topology. The router may not serve it yet. */
+    private Topology latest;
+
+    private volatile @Nullable Future<?> timer;
+
+    private record Shown(Nodes.Line line, String name) {}
+
+    /** Nothing is shown before {@link #start}. */
+    public Nameplates(Fleet fleet, Duration standInLife) {
+        nodes = Nodes.of(fleet);
+        standInMillis = nodes.reroutes() ? standInLife.toMillis() : 0;
+        latest = nodes.placement().topology();
+    }
+
+    /** Begins to show them. Each second, plates are replaced whose connections broke. Call it once. */
+    public void start() {
+        nodes.watch(this::coming, this::refresh);
+        timer = nodes.loop().scheduleWithFixedDelay(this::refresh, 0, 1, TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<?> coming(Placement next) {
+        latest = next.topology();
+        return show().orTimeout(1, TimeUnit.SECONDS);
+    }
+
+    private void refresh() {
+        CompletableFuture<?> unused = show(); // a plate that is missing only keeps an audit from removing
+    }
+
+    private CompletableFuture<?> show() {
+        Topology now = nodes.placement().topology();
+        boolean changing = latest.epoch() > now.epoch();
+        Set<Node> wanted = Stream.concat(now.nodes().stream(), changing ? latest.nodes().stream() : Stream.empty())
+                .filter(Node::isActive)
+                .collect(Collectors.toSet());
+        Map.copyOf(shown).forEach((node, plate) -> {
+            if (!wanted.contains(node) || plate.line().isBroken()) {
+                plate.line().close();
+                shown.remove(node);
+            }
+        });
+        Set<String> down = nodes.down();
+        List<CompletableFuture<Value>> replies = new ArrayList<>();
+        for (Node node : wanted) {
+            String serves = changing ? Nameplate.CHANGING : Nameplate.role(now, node);
+            String name = new Nameplate(nodes.name(), serves, now.epoch(), standInMillis).name();
+            Shown old = shown.get(node);
+            if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
+                Nodes.Line line = old == null ? nodes.line(node) : old.line();
+                shown.put(node, new Shown(line, name));
+                replies.add(line.send(List.of("CLIENT", "SETNAME", name), List.of()));
+            }
+        }
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Call it before the fleet closes, which ends the connections. */
+    @Override
+    public void close() {
+        Future<?> running = timer;
+        if (running != null) {
+            running.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package dev.clockwise.mover;
+
+import dev.clockwise.Flow;
+import dev.clockwise.Method;
+import dev.clockwise.Movement;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.topology.text.Wording;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks for {@link OldValues} just before a router adopts a topology, and logs them. Safe for any thread. */
+public final class OldValueWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(OldValueWatch.class);
+
+    /** A router waits no longer before it adopts a topology. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private final Nodes nodes;
+
+    /** The search for the topology that is on its way. Used in the event loop. */
+    private @Nullable Change coming;
+
+    private volatile CompletableFuture<OldValues> latest = CompletableFuture.completedFuture(OldValues.NONE);
+
+    private record Change(long epoch, CompletableFuture<OldValues> search) {}
+
+    private OldValueWatch(Nodes nodes) {
+        this.nodes = nodes;
+    }
+
+    /** Watches a fleet until that closes. */
+    public static OldValueWatch of(Fleet fleet) {
+        OldValueWatch watch = new OldValueWatch(Nodes.of(fleet));
+        watch.nodes.watch(watch::prepare, watch::changed);
+        return watch;
+    }
+
+    /** What was found at the last change of the placement. */
+    public OldValues latest() {
+        return latest.getNow(OldValues.NONE);
+    }
+
+    private CompletableFuture<?> prepare(Placement after) {
+        changed();
+        Placement before = nodes.placement();
+        CompletableFuture<OldValues> earlier = latest;
+        CompletableFuture<OldValues> search = CompletableFuture.supplyAsync(
+                        () -> isSame(before, after) ? earlier.join() : search(before, after),
+                        task -> new Thread(task, "clockwise-old-values").start())
+                .exceptionally(problem -> new OldValues(List.of(), active(after).stream().map(Node::id).toList()));
+        coming = new Change(after.topology().epoch(), search);
+        return search;
+    }
+
+    private void changed() {
+        if (coming != null && coming.epoch() == nodes.placement().topology().epoch()) {
+            latest = coming.search();
+            coming = null;
+        }
+    }
+
+    private OldValues search(Placement before, Placement after) {
+        List<Node> gaining = Movement.bestMethod(before, after) == Method.COUNTED
+                ? active(after)
+                : Movement.of(before, after).flows().stream().map(Flow::to).filter(Node::isActive).distinct().toList();
+        Set<String> rerouted = nodes.reroutes() ? nodes.down() : Set.of();
+        BooleanSupplier early = () -> nodes.placement().topology().epoch() == before.topology().epoch();
+        OldValues old = new OldValues.Search(nodes, before, after, rerouted, early).at(gaining, PATIENCE);
+        long epoch = after.topology().epoch();
+        old.found().forEach(each -> LOG.warn("topology of epoch {}: {}; see docs/audit.md", epoch, each.sentence()));
+        if (!old.unchecked().isEmpty()) {
+            LOG.info("topology of epoch {}: not checked for old values: {}", epoch, Wording.list(old.unchecked(), 5));
+        }
+        return old;
+    }
+
+    private static boolean isSame(Placement before, Placement after) {
+        return before.topology().placementFingerprint().equals(after.topology().placementFingerprint());
+    }
+
+    private static List<Node> active(Placement placement) {
+        return placement.topology().nodes().stream().filter(Node::isActive).toList();
+    }
+}

@@ -1,0 +1,156 @@
+package dev.clockwise.mover;
+
+import dev.clockwise.Topology;
+import dev.clockwise.mover.Audit.Server;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.resp.Value;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the stray keys of an {@link Audit}. Each batch takes three steps: WATCH the keys, check that nobody serves them,
+ * delete them in a transaction. So a write that follows the check is never deleted, however long this process pauses. Not
+ * safe for several threads.
+ */
+public final class Removal {
+    private static final String TRUST = ": if all clients place keys by this topology, add --trust-file";
+
+    private final Topology topology;
+    private final List<Server> servers;
+    private final BooleanSupplier unchanged;
+    private final boolean trusted;
+
+    /** The routers that serve this topology at some node. */
+    private final Set<String> agreeing = new HashSet<>();
+
+    private long removed;
+    private long gone;
+
+    /**
+     * How it ended.
+     *
+     * @param removed so many keys were deleted
+     * @param gone so many stray keys are gone: deleted, or expired before that
+     * @param stopped why it ended early; else null
+     */
+    public record Outcome(long removed, long gone, @Nullable String stopped) {}
+
+    Removal(Topology topology, List<Server> servers, BooleanSupplier unchanged, boolean trusted) {
+        this.topology = topology;
+        this.servers = servers;
+        this.unchanged = unchanged;
+        this.trusted = trusted;
+    }
+
+    /**
+     * Checks all servers, asks for consent, checks them again, and deletes. Call it once.
+     *
+     * @param consent is asked only if nothing stands against the removal
+     */
+    public Outcome run(BooleanSupplier consent) {
+        try {
+            checkAll();
+            if (consent.getAsBoolean()) {
+                checkAll();
+                servers.stream().filter(server -> server.problem == null).forEach(this::clean);
+            }
+            return new Outcome(removed, gone, null);
+        } catch (Stop e) {
+            return new Outcome(removed, gone, e.getMessage());
+        }
+    }
+
+    private void checkAll() {
+        checkSource();
+        if (topology.replicas() > 1) {
+            throw new Stop("the topology has replicas: " + topology.replicas() + ", so stray keys may be copies: if no client keeps copies, set replicas: 1");
+        }
+        for (Server server : servers.stream().filter(Server::isActive).toList()) {
+            if (server.problem != null) {
+                throw new Stop(name(server) + " could not be read, so other nodes may serve its keys: try again when it answers");
+            }
+            if (!server.visit.field("replication", "role").equals("master")) {
+                throw new Stop(name(server) + " is a replica, so a deletion elsewhere may reach it: give it the address of a primary");
+            }
+            check(server);
+        }
+        servers.stream().filter(server -> !server.isActive() && server.problem == null).forEach(this::check);
+    }
+
+    private void checkSource() {
+        if (!unchanged.getAsBoolean()) {
+            throw new Stop("the topology has changed since it was read at epoch " + topology.epoch() + ": run the audit again");
+        }
+    }
+
+    /** Checks the fence and the routers at a server. Gives the routers. */
+    private List<Nameplate> check(Server server) {
+        if (server.visit.ask("GET", Nodes.FENCE) instanceof Value.Text fence
+                && !(fence.toString().matches("[0-9]{1,18}") && Long.parseLong(fence.toString()) <= topology.epoch())) {
+            throw new Stop(name(server) + " is fenced at version " + Wording.brief(fence.toString()) + ", and the topology has epoch " + topology.epoch() + ": name the newest one");
+        }
+        List<Nameplate> plates = server.visit.routers();
+        if (plates.isEmpty() && server.isActive() && !trusted) {
+            throw new Stop("no router is connected to " + name(server) + ", so none confirms the topology" + TRUST);
+        }
+        plates.forEach(plate -> checkRouter(server, plate));
+        return plates;
+    }
+
+    private void checkRouter(Server server, Nameplate plate) {
+        String router = "router " + plate.router();
+        if (plate.serves().equals(Nameplate.UNTOLD)) {
+            // A router takes its plate off a drained node, but it may stay connected.
+            if (!trusted && (server.isActive() || !agreeing.contains(plate.router()))) {
+                throw new Stop(router + " does not tell what it serves at " + name(server) + TRUST);
+            }
+        } else if (plate.serves().equals(Nameplate.CHANGING)) {
+            throw new Stop(router + " is changing its topology: run the audit again");
+        } else if (server.nodes.stream().anyMatch(node -> Nameplate.role(topology, node).equals(plate.serves()))) {
+            agreeing.add(plate.router());
+        } else {
+            throw new Stop(router + " serves another topology at " + name(server) + " (its epoch is " + plate.epoch() + ", the file's is " + topology.epoch()
+                    + "): name the file that it serves, or wait until it has adopted this one");
+        }
+    }
+
+    private void clean(Server server) {
+        List<byte[]> keys = server.strayKeys.stream().map(Value.Text::bytes).toList();
+        for (int from = 0; from < keys.size(); from += Visit.BATCH) {
+            delete(server, keys.subList(from, Math.min(keys.size(), from + Visit.BATCH)));
+        }
+    }
+
+    private void delete(Server server, List<byte[]> batch) {
+        Visit visit = server.visit;
+        visit.ask("WATCH", Nodes.FENCE);
+        visit.ask("WATCH", batch);
+        long life = check(server).stream().mapToLong(Nameplate::standInMillis).max().orElse(0);
+        List<byte[]> keys = life == 0 ? batch : outliving(visit, batch, life);
+        checkSource();
+        if (keys.isEmpty()) {
+            visit.ask("UNWATCH");
+            return;
+        }
+        visit.ask("MULTI");
+        visit.ask("UNLINK", keys);
+        if (visit.ask("EXEC") instanceof Value.Values replies) {
+            removed += visit.number(replies.values().get(0));
+            gone += keys.size();
+        }
+    }
+
+    /** Leaves out the keys that a stand-in may serve. They expire soon anyway. */
+    private static List<byte[]> outliving(Visit visit, List<byte[]> keys, long millis) {
+        long[] left = visit.askEach("PTTL", keys).stream().mapToLong(visit::number).toArray();
+        return IntStream.range(0, left.length).filter(i -> left[i] < 0 || left[i] > millis).mapToObj(keys::get).toList();
+    }
+
+    private static String name(Server server) {
+        return "node " + server.visit.node().quotedId();
+    }
+}

@@ -1,0 +1,147 @@
+package dev.clockwise.mover;
+
+import dev.clockwise.Node;
+import dev.clockwise.wire.resp.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** A conversation with one node. Its methods wait, so no event loop may call them. They throw {@link Stop}. */
+final class Visit implements AutoCloseable {
+    /** So many keys go into one command. Other clients of the node wait for it. */
+    static final int BATCH = 250;
+
+    private static final int THREADS = 16;
+    private static final byte[] FENCE = Nodes.FENCE.getBytes(StandardCharsets.UTF_8);
+
+    private final Node node;
+    private final Nodes.Line line;
+    private final long start = System.nanoTime();
+    private final long nanos;
+    private String cursor = "0";
+    private boolean sawAll;
+    private long seen;
+
+    /** A visit that may take so many nanoseconds in all. Each command has the timeouts of the connection, too. */
+    Visit(Nodes nodes, Node node, long nanos) {
+        this.node = node;
+        this.line = nodes.line(node);
+        this.nanos = nanos;
+    }
+
+    /** Does the same for several nodes at a time, so that a silent one does not hold up the others. */
+    static <T> void each(Collection<T> nodes, Consumer<T> work) {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> new Thread(task, "clockwise-visit"));
+        try {
+            CompletableFuture.allOf(nodes.stream()
+                            .map(node -> CompletableFuture.runAsync(() -> work.accept(node), threads))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    Node node() {
+        return node;
+    }
+
+    Value ask(String... words) {
+        return await(words[0], line.send(List.of(words), List.of()));
+    }
+
+    Value ask(String command, List<byte[]> keys) {
+        return await(command, line.send(List.of(command), keys));
+    }
+
+    /** Sends the command once for each key, in one pipeline. */
+    List<Value> askEach(String command, List<byte[]> keys) {
+        List<CompletableFuture<Value>> replies = keys.stream().map(key -> line.send(List.of(command), List.of(key))).toList();
+        return replies.stream().map(reply -> await(command, reply)).toList();
+    }
+
+    private Value await(String command, CompletableFuture<Value> reply) {
+        try {
+            return reply.get(nanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw new Stop(command + " failed at node " + node.quotedId() + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        } catch (TimeoutException e) {
+            throw new Stop("node " + node.quotedId() + " did not answer " + command + " in time", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Stop("interrupted", e);
+        }
+    }
+
+    long number(Value reply) {
+        if (reply instanceof Value.Number number) {
+            return number.number();
+        }
+        throw noRedis();
+    }
+
+    /** A field of {@code INFO}. */
+    String field(String section, String name) {
+        return ask("INFO", section).toString().lines()
+                .filter(each -> each.startsWith(name + ":"))
+                .map(each -> each.substring(name.length() + 1))
+                .findFirst()
+                .orElseThrow(this::noRedis);
+    }
+
+    /** The routers that are connected to the node. */
+    List<Nameplate> routers() {
+        return Nameplate.in(ask("CLIENT", "LIST").toString());
+    }
+
+    /** Whether {@link #nextKeys} has more to give within a budget of keys. */
+    boolean hasKeys(long budget) {
+        return !sawAll && seen < budget;
+    }
+
+    /** The next step of the walk over the node's keys. The fence is left out. */
+    List<byte[]> nextKeys() {
+        if (!(ask("SCAN", cursor, "COUNT", Integer.toString(BATCH)) instanceof Value.Values page
+                && page.values().size() == 2
+                && page.values().get(1) instanceof Value.Values found)) {
+            throw noRedis();
+        }
+        List<byte[]> keys = new ArrayList<>();
+        for (Value value : found.values()) {
+            if (value instanceof Value.Text key && !Arrays.equals(key.bytes(), FENCE)) {
+                keys.add(key.bytes());
+            }
+        }
+        cursor = page.values().get(0).toString();
+        sawAll = cursor.equals("0");
+        seen += keys.size();
+        return keys;
+    }
+
+    long seen() {
+        return seen;
+    }
+
+    boolean sawAll() {
+        return sawAll;
+    }
+
+    private Stop noRedis() {
+        return new Stop("node " + node.quotedId() + " does not answer like a Redis server: check its address");
+    }
+
+    @Override
+    public void close() {
+        line.close();
+    }
+}
