@@ -56,8 +56,6 @@
     <picocli.version>4.7.7</picocli.version>
     <datasketches.version>6.2.0</datasketches.version>
     <netty.version>4.2.18.Final</netty.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <!-- The one that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <logback.version>1.5.38</logback.version>
     <!-- RedisBinary names the files in it. -->
@@ -112,13 +110,6 @@
         <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-bom</artifactId>
-        <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -221,6 +212,11 @@
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
         <version>${prometheus.version}</version>
       </dependency>
       <dependency>

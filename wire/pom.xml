@@ -79,6 +79,31 @@
   </build>
 
   <profiles>
+    <!-- All fuzz tests are long. Without long tests, their JVM is not started. -->
+    <profile>
+      <id>short</id>
+      <activation>
+        <property>
+          <name>excludedGroups</name>
+          <value>long</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fuzz</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- The fuzz tests look for new inputs, rather than replay those that are known. Jazzer runs one of them a JVM. -->
     <profile>
       <id>fuzz</id>

@@ -141,7 +141,7 @@ class ImportCommandTest {
         Path out = folder.resolve("a.yaml");
         CommandRun run = CommandRun.of("import", file, "--out", out.toString());
         assertThat(run.code()).as(run.err()).isZero();
-        assertThat(run.err()).isEqualTo(file + MEMCACHED);
+        assertThat(run.err()).isEqualTo("wrote the topology of pool a to " + out + "\n" + file + MEMCACHED);
         assertThat(run.text()).isEmpty();
         Placement placement = Placement.of(TopologyDocument.read(out));
         Node owner = placement.owner("user:42");
@@ -154,6 +154,7 @@ class ImportCommandTest {
         Path out = folder.resolve("pools");
         CommandRun run = CommandRun.of("import", EXAMPLE, "--all", "--out", out.toString());
         assertThat(run.code()).isEqualTo(1);
+        assertThat(run.err()).contains("wrote the topology of pool pages to " + out.resolve("pages.yaml"));
         try (Stream<Path> files = Files.list(out)) {
             assertThat(files).containsExactlyInAnyOrder(out.resolve("sessions.yaml"), out.resolve("pages.yaml"));
         }

@@ -49,7 +49,7 @@ final class ServedPage implements AutoCloseable {
     }
 
     private Served served() {
-        return Served.by(server.clusters().stream().map(Server.Served::listener).toList(), "1");
+        return Served.by(server.clusters().stream().map(Server.RunningCluster::listener).toList(), "1");
     }
 
     /** Replaces the nodes of the cluster "cache". Only the first four have a server. */

@@ -54,14 +54,10 @@ public final class ListenRefusal {
         return Kind.OTHER;
     }
 
-    /** Whether something listens there already. */
-    public boolean isTaken() {
-        return kind == Kind.TAKEN;
-    }
-
     /** Where it was to listen: a host, in brackets where it has colons, and a port. */
     public String where() {
-        return PortNote.text(address);
+        String host = address.getHostString();
+        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }
 
     /** What would make it listen. */

@@ -46,7 +46,6 @@ public final class RedisListener implements AutoCloseable {
     private final Clients clients = new Clients();
     private final Front front;
     private final Channel channel;
-    private final PortNote note;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
 
@@ -75,22 +74,13 @@ public final class RedisListener implements AutoCloseable {
                 .bind(options.address())
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(
-                    words(new ListenRefusal(options.address(), bound.cause()), options.address()), bound.cause());
+            throw new IOException(new ListenRefusal(options.address(), bound.cause()).toString(), bound.cause());
         }
         channel = bound.channel();
-        note = PortNote.leave(address(), options.cluster());
         TlsFiles tls = options.front().tls();
         if (tls != null) {
             threads.background().often(tls::refresh);
         }
-    }
-
-    private static String words(ListenRefusal refusal, InetSocketAddress address) {
-        return refusal.isTaken()
-                ? PortNote.holder(address.getPort()).orElse("another program listens on " + refusal.where())
-                        + ": end it, or name another port, 0 for any that is free"
-                : refusal.toString();
     }
 
     /**
@@ -198,7 +188,6 @@ public final class RedisListener implements AutoCloseable {
             return;
         }
         await(channel.close());
-        note.close();
         nameplates.close();
         fleet.close();
         if (ownsThreads) {

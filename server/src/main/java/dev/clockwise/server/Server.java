@@ -23,7 +23,7 @@ import java.util.function.Function;
 public final class Server implements AutoCloseable {
 
     private final Threads threads;
-    private final List<Served> served = new CopyOnWriteArrayList<>();
+    private final List<RunningCluster> served = new CopyOnWriteArrayList<>();
 
     /**
      * A cluster that is served.
@@ -32,7 +32,7 @@ public final class Server implements AutoCloseable {
      * @param source its topology
      * @param listener where its clients come
      */
-    public record Served(Cluster cluster, TopologySource source, RedisListener listener) {}
+    public record RunningCluster(Cluster cluster, TopologySource source, RedisListener listener) {}
 
     private Server(Threads threads) {
         this.threads = threads;
@@ -65,7 +65,7 @@ public final class Server implements AutoCloseable {
     private void add(Cluster cluster, TopologySource source) throws IOException {
         try {
             RedisListener listener = RedisListener.start(threads, source, options(cluster));
-            served.add(new Served(cluster, source, listener));
+            served.add(new RunningCluster(cluster, source, listener));
             listener.showNameplates();
         } catch (IOException | RuntimeException e) {
             source.close();
@@ -100,7 +100,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** What is served, in the order of the document. */
-    public List<Served> clusters() {
+    public List<RunningCluster> clusters() {
         return List.copyOf(served);
     }
 

@@ -29,7 +29,6 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",
                         "com.sun.net.httpserver",
-                        "io.micrometer..",
                         "io.netty..",
                         "io.prometheus..",
                         "java.io",
@@ -58,7 +57,7 @@ class ArchitectureTest extends ModuleArchitecture {
         noClasses()
                 .that(not(resideInAnyPackage("dev.clockwise.server.admin")))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage("com.sun.net.httpserver", "io.micrometer..", "io.prometheus.."))
+                .dependOnClassesThat(resideInAnyPackage("com.sun.net.httpserver", "io.prometheus.."))
                 .check(classes);
     }
 }

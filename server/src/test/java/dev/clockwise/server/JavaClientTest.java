@@ -92,6 +92,15 @@ class JavaClientTest {
     }
 
     @Test
+    void aRecursiveReplyArrivesAndDisturbsNoOtherCall() {
+        router.set("k", "v").join();
+        var deep = router.send("EVAL", "local a = {} a[1] = a return a", "1", "k");
+        var behind = router.get("k");
+        assertThat(deep.join().toString()).startsWith("[".repeat(1000)).contains("reached lua stack limit");
+        assertThat(behind.join()).contains("v");
+    }
+
+    @Test
     void keysOfSeveralNodesAreReadAndWrittenTogether() {
         IdentityHashMap<byte[], byte[]> values = new IdentityHashMap<>();
         List<byte[]> keys = new ArrayList<>();

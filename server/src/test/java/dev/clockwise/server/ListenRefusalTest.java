@@ -32,7 +32,6 @@ class ListenRefusalTest {
         InetAddress host = InetAddress.getByAddress(new byte[] {10, 0, 0, 5});
         ListenRefusal refusal = new ListenRefusal(new InetSocketAddress(host, port), new BindException(message));
         assertThat(refusal).hasToString("cannot listen on 10.0.0.5:" + port + " (" + reason + "): " + remedy);
-        assertThat(refusal.isTaken()).isEqualTo(message.contains("in use"));
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.front.Refusal;
 import java.io.IOException;
@@ -93,17 +94,30 @@ class LoginTest {
     }
 
     @Test
-    void tooManyWrongPasswordsFromAnAddressAreNotLookedAt() throws Exception {
+    void aClientWithAWrongPasswordDoesNotShutOutItsAddress() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, USERS);
+                Talk wrong = site.talk();
+                Talk right = site.talk()) {
+            for (int i = 0; i < 100; i++) {
+                assertThat(wrong.ask("AUTH old")).isEqualTo(WRONG);
+            }
+            assertThat(right.ask("AUTH right")).isEqualTo("+OK\r\n");
+            assertThat(site.count(Refusal.PASSWORD)).isEqualTo(100);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theRightPasswordGetsInAfterManyGuesses() throws Exception {
         try (TestFleet site = TestFleet.ofFields(folder, USERS)) {
-            String reply = "";
-            boolean closed = false;
-            for (int i = 0; i < 100 && !closed; i++) {
+            for (int i = 0; i < 21; i++) {
                 try (Talk talk = site.talk()) {
-                    reply = talk.ask("AUTH wrong" + i);
-                    closed = reply.startsWith("-ERR") && talk.isClosed();
+                    assertThat(talk.ask("AUTH guess" + i)).isEqualTo(WRONG);
                 }
             }
-            assertThat(reply).isEqualTo("-ERR too many wrong passwords came from this address: wait a minute\r\n");
+            try (Talk talk = site.talk()) {
+                assertThat(talk.ask("AUTH right")).isEqualTo("+OK\r\n");
+            }
         }
     }
 

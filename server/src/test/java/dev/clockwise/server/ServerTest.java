@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.document.DocumentException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,28 +42,16 @@ class ServerTest {
     }
 
     @Test
-    void aSecondStartIsToldWhoServesThere() throws Exception {
+    void aSecondStartIsRefusedAndTheFirstGoesOn() throws Exception {
         try (TestFleet site = TestFleet.ofDocument(folder, document(0))) {
             int port = site.port();
             assertThatThrownBy(() -> TestFleet.ofDocument(folder, document(port)))
                     .isInstanceOf(IOException.class)
-                    .hasMessage("clockwise already serves cluster first on 127.0.0.1:" + port + " (pid "
-                            + ProcessHandle.current().pid()
-                            + "): end it, or name another port, 0 for any that is free");
+                    .hasMessage("cannot listen on 127.0.0.1:" + port
+                            + " (Address already in use): end what listens there, or name another port, 0 for any that is free");
             try (Talk talk = site.talk()) {
                 assertThat(talk.ask("PING")).isEqualTo("+PONG\r\n");
             }
-        }
-    }
-
-    @Test
-    void anotherProgramOnThePortIsNamedAsThat() throws IOException {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            int port = other.getLocalPort();
-            assertThatThrownBy(() -> TestFleet.ofDocument(folder, document(port)))
-                    .isInstanceOf(IOException.class)
-                    .hasMessage("another program listens on 127.0.0.1:" + port
-                            + ": end it, or name another port, 0 for any that is free");
         }
     }
 

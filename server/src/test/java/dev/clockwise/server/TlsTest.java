@@ -140,6 +140,13 @@ class TlsTest {
     }
 
     @Test
+    void aPairOfEd25519Serves() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, TLS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
+            connect(site.port(), "ed25519.crt").close();
+        }
+    }
+
+    @Test
     void anotherCertificateIsNotTrustedByItsClients() throws Exception {
         try (TestFleet site = TestFleet.ofFields(folder, TLS)) {
             assertThatThrownBy(() -> connect(site.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);

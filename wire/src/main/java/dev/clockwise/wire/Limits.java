@@ -1,20 +1,16 @@
 package dev.clockwise.wire;
 
 /**
- * What the other side may ask memory for. Immutable.
+ * What the other side may ask memory for. A reply has one limit only: its bytes. Immutable.
  *
  * @param frameBytes the longest request or reply, in bytes
  * @param arguments the most arguments of a request
- * @param depth how deep aggregates, attributes among them, may lie in each other in a reply
- * @param lineBytes the longest line, in bytes without its end: an inline request, a simple string, a number
- * @param values the most values of one aggregate in a reply; a key and its value are two
+ * @param lineBytes the longest line of a request, in bytes without its end
  */
-public record Limits(int frameBytes, int arguments, int depth, int lineBytes, int values) {
+public record Limits(int frameBytes, int arguments, int lineBytes) {
 
-    /**
-     * What Redis allows: 512 MiB a value, 1,048,576 arguments, 64 KiB a line; and aggregates of 2^26 values, 32 deep.
-     */
-    public static final Limits DEFAULT = new Limits((512 << 20) + (64 << 10), 1 << 20, 32, 64 << 10, 1 << 26);
+    /** What Redis allows: 512 MiB a value, 1,048,576 arguments, 64 KiB a line. */
+    public static final Limits DEFAULT = new Limits((512 << 20) + (64 << 10), 1 << 20, 64 << 10);
 
     /**
      * Limits.
@@ -24,18 +20,12 @@ public record Limits(int frameBytes, int arguments, int depth, int lineBytes, in
     public Limits {
         require("frameBytes", frameBytes);
         require("arguments", arguments);
-        require("depth", depth);
         require("lineBytes", lineBytes);
-        require("values", values);
     }
 
-    /**
-     * Limits that allow an aggregate in a reply as many values as a request arguments.
-     *
-     * @throws IllegalArgumentException if one of them is below 1
-     */
-    public Limits(int frameBytes, int arguments, int depth, int lineBytes) {
-        this(frameBytes, arguments, depth, lineBytes, arguments);
+    /** The same. The depth is ignored: a request has none, and a reply may have any. */
+    public Limits(int frameBytes, int arguments, int unusedDepth, int lineBytes) {
+        this(frameBytes, arguments, lineBytes);
     }
 
     private static void require(String name, int value) {
@@ -46,6 +36,6 @@ public record Limits(int frameBytes, int arguments, int depth, int lineBytes, in
 
     /** These limits with another for frames, in bytes. */
     public Limits withFrameBytes(int bytes) {
-        return new Limits(bytes, arguments, depth, lineBytes, values);
+        return new Limits(bytes, arguments, lineBytes);
     }
 }

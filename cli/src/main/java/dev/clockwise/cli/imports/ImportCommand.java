@@ -168,7 +168,7 @@ public final class ImportCommand implements Callable<Integer> {
             return;
         }
         Map<Path, String> files = new LinkedHashMap<>();
-        documents.forEach((each, document) -> files.put(all ? out.resolve(fileName(each)) : out, document));
+        documents.forEach((each, document) -> files.put(target(out, each), document));
         refuse(configuration, files, documents.size());
         List<FileTarget> targets = new ArrayList<>();
         try {
@@ -184,6 +184,13 @@ public final class ImportCommand implements Callable<Integer> {
         } finally {
             targets.forEach(FileTarget::close);
         }
+        for (Pool each : documents.keySet()) { // on standard error, because --out may name standard output
+            terminal.tell("wrote the topology of pool " + each.name() + " to " + target(out, each));
+        }
+    }
+
+    private Path target(Path named, Pool each) {
+        return all ? named.resolve(fileName(each)) : named;
     }
 
     private void refuse(Configuration configuration, Map<Path, String> files, int pools) {

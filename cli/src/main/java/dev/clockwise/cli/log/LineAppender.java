@@ -1,5 +1,6 @@
 package dev.clockwise.cli.log;
 
+import java.util.concurrent.Executor;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -14,8 +15,9 @@ import java.util.function.LongSupplier;
 final class LineAppender extends AppenderBase<ILoggingEvent> {
 
     private static final String LEFT_OUT = "{} more events were left out within {} s: {}";
+    private static final String DROPPED = "{} lines of the log were dropped: standard error was read too slowly";
 
-    private final PrintStream out;
+    private final LineWriter writer;
     private final LogFormat format;
     private final LongSupplier clock;
     private final RateLimit limit = new RateLimit();
@@ -24,13 +26,14 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
     /**
      * An appender.
      *
+     * @param thread the one thread that writes
      * @param clock nanoseconds that pass, from any start
      */
-    LineAppender(LoggerContext context, PrintStream out, LogFormat format, LongSupplier clock) {
-        this.out = out;
+    LineAppender(LoggerContext context, PrintStream out, Executor thread, LogFormat format, LongSupplier clock) {
         this.format = format;
         this.clock = clock;
         this.own = context.getLogger(LineAppender.class);
+        this.writer = new LineWriter(out, thread, count -> format.line(warning(DROPPED, count)));
         setContext(context);
     }
 
@@ -43,28 +46,27 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
     }
 
     /** Tells what was left out in windows that are over. */
-    void step() {
+    synchronized void step() {
         tell(limit.over(clock.getAsLong()));
     }
 
     private void tell(List<RateLimit.LeftOut> leftOut) {
         for (RateLimit.LeftOut each : leftOut) {
             String kind = each.kind().substring(each.kind().indexOf(' ') + 1);
-            Object[] values = {each.count(), RateLimit.WINDOW.toSeconds(), kind};
-            print(new LoggingEvent(LineAppender.class.getName(), own, Level.WARN, LEFT_OUT, null, values));
+            print(warning(LEFT_OUT, each.count(), RateLimit.WINDOW.toSeconds(), kind));
         }
+    }
+
+    private ILoggingEvent warning(String message, Object... values) {
+        return new LoggingEvent(LineAppender.class.getName(), own, Level.WARN, message, null, values);
     }
 
     private void print(ILoggingEvent event) {
-        String line = format.line(event);
-        synchronized (out) {
-            out.print(line + "\n");
-            out.flush();
-        }
+        writer.add(format.line(event));
     }
 
     @Override
-    public void stop() {
+    public synchronized void stop() {
         tell(limit.end());
         super.stop();
     }

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.log;
 
+import java.util.concurrent.CompletableFuture;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -18,11 +19,12 @@ import org.slf4j.LoggerFactory;
 public final class Logs implements AutoCloseable {
 
     private static final long STEP_MILLIS = 1000;
+    private static final long PATIENCE_SECONDS = 2;
 
     private final Logger root;
     private final Logger ours;
     private final LineAppender appender;
-    private final ScheduledExecutorService steps = Executors.newSingleThreadScheduledExecutor(task -> {
+    private final ScheduledExecutorService writing = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "clockwise-log");
         thread.setDaemon(true);
         return thread;
@@ -32,12 +34,12 @@ public final class Logs implements AutoCloseable {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         ours = context.getLogger("dev.clockwise");
-        appender = new LineAppender(context, out, format, clock);
+        appender = new LineAppender(context, out, writing, format, clock);
         appender.start();
         root.addAppender(appender);
         root.setLevel(Level.WARN);
         ours.setLevel(Level.INFO);
-        var unused = steps.scheduleWithFixedDelay(appender::step, STEP_MILLIS, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = writing.scheduleWithFixedDelay(appender::step, STEP_MILLIS, STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -50,13 +52,23 @@ public final class Logs implements AutoCloseable {
         return new Logs(out, format, clock);
     }
 
-    /** Tells what was left out, and logs no more. */
+    /** Waits until all lines so far are written. */
+    void flush() {
+        CompletableFuture.runAsync(() -> {}, writing).join();
+    }
+
+    /** Writes the last lines, and logs no more. Gives up after two seconds if nobody reads them. */
     @Override
     public void close() {
-        var unused = steps.shutdownNow();
         root.setLevel(Level.OFF);
         ours.setLevel(null);
         root.detachAppender(appender);
         appender.stop();
+        writing.shutdown();
+        try {
+            var unused = writing.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.up;
 
+import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
@@ -38,8 +39,8 @@ final class ServedDocument {
             throw new Fault("--open needs the admin, which serves the page (was admin: off in " + file
                     + "): leave one of them out; nothing was started");
         }
-        try (Logs logs = Logs.start(terminal.error(), log, System::nanoTime);
-                EndSignal signal = new EndSignal();
+        try (EndSignal signal = new EndSignal(); // closed last, so that the log is written before the end
+                Logs logs = Logs.start(terminal.error(), log, System::nanoTime);
                 Server server = Server.start(document, EmbeddingSource::open);
                 Admin admin = admin(document.admin(), server)) {
             PageAddress.tell(terminal, admin, open);
@@ -55,7 +56,7 @@ final class ServedDocument {
         return Exit.FINE;
     }
 
-    private @Nullable Admin admin(dev.clockwise.server.document.@Nullable Admin told, Server server) {
+    private @Nullable Admin admin(@Nullable AdminSettings told, Server server) {
         if (told == null) {
             return null;
         }
@@ -64,7 +65,7 @@ final class ServedDocument {
                     AdminOptions.of(told),
                     Served.by(
                             server.clusters().stream()
-                                    .map(Server.Served::listener)
+                                    .map(Server.RunningCluster::listener)
                                     .toList(),
                             Version.NUMBER));
         } catch (IOException e) {
@@ -93,7 +94,7 @@ final class ServedDocument {
         }
     }
 
-    private void tell(Server.Served served) {
+    private void tell(Server.RunningCluster served) {
         String host = served.listener().address().getAddress().getHostAddress();
         Topology now = served.source().current();
         terminal.line("serving cluster " + served.cluster().name() + " on "

@@ -153,8 +153,8 @@ public final class UpCommand implements Callable<Integer> {
             throw new Fault(
                     "--open needs the admin, which serves the page (was --admin-port off): leave one of them out; nothing was started");
         }
-        try (Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
-                EndSignal signal = new EndSignal();
+        try (EndSignal signal = new EndSignal(); // closed last, so that the log is written before the end
+                Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
                 DemoTopology inside = inside();
                 TopologySource source = source(inside);
                 RedisListener listener = RedisListener.start(source, options(at, loops));

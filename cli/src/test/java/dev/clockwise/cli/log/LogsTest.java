@@ -74,18 +74,22 @@ class LogsTest {
                 OURS.warn("node {} is lost", i);
             }
             OURS.warn("something else");
+            logs.flush();
             assertThat(lines()).hasSize(11);
             assertThat(lines().get(10)).endsWith("something else");
 
             clock.addAndGet(RateLimit.WINDOW.toNanos() - 1);
             OURS.warn("node {} is lost", 25);
+            logs.flush();
             assertThat(lines()).hasSize(11);
 
             clock.addAndGet(1);
             OURS.warn("another");
+            logs.flush();
             assertThat(lines()).hasSize(13);
             assertThat(lines().get(11)).endsWith("Z WARN 16 more events were left out within 10 s: node {} is lost");
             OURS.warn("node {} is lost", 26);
+            logs.flush();
             assertThat(lines().get(13)).endsWith("node 26 is lost");
             for (int i = 0; i < 12; i++) {
                 OURS.warn("node {} is lost", i);

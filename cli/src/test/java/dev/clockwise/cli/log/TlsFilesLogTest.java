@@ -22,7 +22,6 @@ class TlsFilesLogTest {
     private Path folder;
 
     @Test
-    @SuppressWarnings("try") // the log is only to be open meanwhile
     void whatIsWrongIsToldOnce() throws IOException {
         Path certificate = put("server.crt", "tls.crt");
         Path key = put("server.key", "tls.key");
@@ -32,15 +31,15 @@ class TlsFilesLogTest {
                 Logs.start(new PrintStream(out, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime)) {
             Files.delete(key);
             refreshThrice(tls);
-            assertThat(lines(out)).singleElement().asString().contains("tls.key cannot be read (NoSuchFileException)");
+            assertThat(lines(logs, out)).singleElement().asString().contains("tls.key cannot be read (NoSuchFileException)");
 
             put("other.key", "tls.key");
             refreshThrice(tls);
-            assertThat(lines(out)).singleElement().asString().contains("the key is not that of the certificate");
+            assertThat(lines(logs, out)).singleElement().asString().contains("the key is not that of the certificate");
 
             put("server.key", "tls.key");
             refreshThrice(tls);
-            assertThat(lines(out)).singleElement().asString().contains("goes on with the new certificate");
+            assertThat(lines(logs, out)).singleElement().asString().contains("goes on with the new certificate");
 
             Files.delete(key);
             refreshThrice(tls);
@@ -48,7 +47,7 @@ class TlsFilesLogTest {
             refreshThrice(tls);
             Files.delete(key);
             refreshThrice(tls);
-            assertThat(lines(out)).hasSize(2).allMatch(line -> line.contains("cannot be read"));
+            assertThat(lines(logs, out)).hasSize(2).allMatch(line -> line.contains("cannot be read"));
         }
     }
 
@@ -62,7 +61,8 @@ class TlsFilesLogTest {
         }
     }
 
-    private static String[] lines(ByteArrayOutputStream out) {
+    private static String[] lines(Logs logs, ByteArrayOutputStream out) {
+        logs.flush();
         String text = out.toString(StandardCharsets.UTF_8);
         out.reset();
         return text.lines().toArray(String[]::new);

@@ -258,6 +258,5 @@ public final class Admin implements AutoCloseable {
         server.stop(0);
         var unused = threads.shutdownNow();
         var unusedLooks = looks.shutdownNow();
-        metrics.close();
     }
 }

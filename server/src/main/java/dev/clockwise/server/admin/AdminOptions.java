@@ -1,6 +1,6 @@
 package dev.clockwise.server.admin;
 
-import dev.clockwise.server.document.Admin;
+import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.Pem;
 import dev.clockwise.server.front.TlsFiles;
 import java.io.IOException;
@@ -56,7 +56,7 @@ public record AdminOptions(
      *
      * @throws IOException if the files of TLS cannot be read, or are no pair
      */
-    public static AdminOptions of(Admin told) throws IOException {
+    public static AdminOptions of(AdminSettings told) throws IOException {
         Pem tls = told.tls();
         return new AdminOptions(
                 told.address(), told.token(), tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()));

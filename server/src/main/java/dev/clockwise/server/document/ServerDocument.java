@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain how long clients may wait for replies when the server ends
  * @param clusters at least one, of distinct names and addresses
  */
-public record ServerDocument(@Nullable Admin admin, int threads, Duration drain, List<Cluster> clusters) {
+public record ServerDocument(@Nullable AdminSettings admin, int threads, Duration drain, List<Cluster> clusters) {
 
     static final String KIND = "a server document";
 

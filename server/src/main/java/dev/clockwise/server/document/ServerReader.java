@@ -24,7 +24,7 @@ final class ServerReader {
     static ServerDocument read(Mapping fields, Path directory) {
         Section server = Section.of(fields, ServerDocument.KIND, directory, FIELDS);
         int loops = Math.min(MOST_LOOPS, Runtime.getRuntime().availableProcessors());
-        Admin admin = admin(server);
+        AdminSettings admin = admin(server);
         return new ServerDocument(
                 admin,
                 server.count("threads", loops, 1, 256),
@@ -32,7 +32,7 @@ final class ServerReader {
                 clusters(server, admin));
     }
 
-    private static @Nullable Admin admin(Section server) {
+    private static @Nullable AdminSettings admin(Section server) {
         if (server.isWord("admin", "off")) {
             return null;
         }
@@ -59,10 +59,10 @@ final class ServerReader {
                     "address of admin beyond this machine requires a token and tls (was " + shown(address) + "): add "
                             + (secret == null ? "token" : "tls") + ", or listen on 127.0.0.1");
         }
-        return new Admin(address, secret, tls);
+        return new AdminSettings(address, secret, tls);
     }
 
-    private static List<Cluster> clusters(Section server, @Nullable Admin admin) {
+    private static List<Cluster> clusters(Section server, @Nullable AdminSettings admin) {
         server.fields().require(ServerDocument.KIND, "clusters");
         List<Mapping> mappings = server.list("clusters", value -> value.mapping("a cluster"));
         if (mappings.isEmpty() || mappings.size() > MOST_CLUSTERS) {

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Wrong passwords by the address from which they came: an address that sent {@value #MOST} is not listened to any more
- * but once in three seconds. Of IPv6 the network of 64 bits counts, for whoever has one address has all of them. Keeps
- * the latest {@value #ADDRESSES} addresses. Safe for any thread.
+ * Counts wrong passwords by address. After {@value #MOST}, an address has one try in three seconds. Of IPv6 the network
+ * of 64 bits counts, because whoever has one address has all of them. Keeps the latest {@value #ADDRESSES} addresses.
+ * Safe for any thread.
  */
 final class FailedLogins {
 
@@ -24,21 +24,26 @@ final class FailedLogins {
         }
     };
 
-    /** Whether what comes from an address is not to be looked at. */
+    /** Whether logins from an address must wait. */
     synchronized boolean areTooMany(String address, long now) {
         Long end = until.get(network(address));
         return end != null && end - now > (MOST - 1) * FORGIVEN_NANOS;
     }
 
-    /** A password was wrong. */
+    /** Counts a password as wrong. */
     synchronized void add(String address, long now) {
         String network = network(address);
         Long end = until.remove(network);
         until.put(network, (end == null || end - now < 0 ? now : end) + FORGIVEN_NANOS);
     }
 
+    /** A password that was counted has turned out right. */
+    synchronized void takeBack(String address) {
+        until.computeIfPresent(network(address), (network, end) -> end - FORGIVEN_NANOS);
+    }
+
     /** The host of an address with a port, or its network. */
-    private static String network(String address) {
+    static String network(String address) {
         String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
         if (!host.startsWith("[")) {
             return host;

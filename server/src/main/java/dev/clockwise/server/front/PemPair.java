@@ -1,5 +1,6 @@
 package dev.clockwise.server.front;
 
+import java.util.Map;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -10,17 +11,15 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate with its chain, and the private key of it.
+ * A certificate with its chain, and the private key of it. Netty's own reader of PEM knows no Ed25519.
  *
  * @param chain the certificate, and those that vouch for it
  */
@@ -28,10 +27,10 @@ record PemPair(List<X509Certificate> chain, PrivateKey key) {
 
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final List<String[]> ALGORITHMS =
-            List.of(new String[] {"RSA", "SHA256withRSA"}, new String[] {"EC", "SHA256withECDSA"}, new String[] {
-                "Ed25519", "Ed25519"
-            });
+    private static final Map<String, String> SIGNATURES =
+            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA", "Ed25519", "Ed25519");
+    private static final String NO_PAIR =
+            "the key is not that of the certificate: give both of the same pair, the server's certificate first";
 
     /**
      * Reads PEM.
@@ -64,35 +63,21 @@ record PemPair(List<X509Certificate> chain, PrivateKey key) {
     }
 
     private static PemPair of(List<X509Certificate> chain, String base64) {
-        try {
-            PKCS8EncodedKeySpec spec =
-                    new PKCS8EncodedKeySpec(Base64.getDecoder().decode(base64));
-            for (String[] algorithm : ALGORITHMS) {
-                PrivateKey key = key(algorithm[0], spec);
-                if (key == null) {
-                    continue;
-                }
-                if (!fits(algorithm[1], key, chain.get(0))) {
-                    throw new IllegalArgumentException(
-                            "the key is not that of the certificate: give both of the same pair, the server's certificate"
-                                    + " first");
-                }
-                return new PemPair(List.copyOf(chain), key);
-            }
-        } catch (GeneralSecurityException e) {
+        String algorithm = chain.get(0).getPublicKey().getAlgorithm();
+        String signature = SIGNATURES.get(algorithm);
+        if (signature == null) {
             throw new IllegalArgumentException(
-                    "the key is not that of the certificate: give both of the same pair, the server's certificate first",
-                    e);
+                    "the key must be of RSA, EC or Ed25519 (was " + algorithm + "): make such a pair");
         }
-        throw new IllegalArgumentException("the key must be of RSA, EC or Ed25519 (was another): make such a pair");
-    }
-
-    private static @Nullable PrivateKey key(String algorithm, PKCS8EncodedKeySpec spec)
-            throws GeneralSecurityException {
         try {
-            return KeyFactory.getInstance(algorithm).generatePrivate(spec);
-        } catch (InvalidKeySpecException e) {
-            return null;
+            PrivateKey key = KeyFactory.getInstance(algorithm)
+                    .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(base64)));
+            if (!fits(signature, key, chain.get(0))) {
+                throw new IllegalArgumentException(NO_PAIR);
+            }
+            return new PemPair(List.copyOf(chain), key);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException(NO_PAIR, e);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
 import dev.clockwise.testkit.RedisServer;
@@ -231,8 +232,8 @@ class AdminAccessTest {
                 .hasMessageContaining("none.pem cannot be read");
     }
 
-    private static dev.clockwise.server.document.Admin told(Path file) {
-        return new dev.clockwise.server.document.Admin(HERE, TOKEN, new Pem(file, file));
+    private static AdminSettings told(Path file) {
+        return new AdminSettings(HERE, TOKEN, new Pem(file, file));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.Server;
@@ -61,12 +62,12 @@ class AdminClustersTest {
         topology("cache", 5, "two", second);
         ServerDocument document = ServerDocument.parse(DOCUMENT, folder.resolve("server.yaml"));
         server = Server.start(document);
-        dev.clockwise.server.document.Admin told = document.admin();
+        AdminSettings told = document.admin();
         assertThat(told).isNotNull();
         admin = Admin.start(
                 AdminOptions.of(told),
                 Served.by(
-                        server.clusters().stream().map(Server.Served::listener).toList(), "1"));
+                        server.clusters().stream().map(Server.RunningCluster::listener).toList(), "1"));
         await().atMost(PATIENCE).until(() -> json("/ready").get("up").asInt() == 2);
     }
 

@@ -110,8 +110,8 @@ class MetricsTest {
                         "clockwise_clients{cluster=\"redis\"}",
                         "clockwise_node_waiting{cluster=\"redis\",node=\"a\"}",
                         "clockwise_node_unanswered{cluster=\"redis\",node=\"a\"}",
-                        "process_uptime_seconds",
-                        "jvm_threads_live_threads")
+                        "process_start_time_seconds",
+                        "jvm_threads_current")
                 .anyMatch(name -> name.startsWith("jvm_memory_used_bytes{"))
                 .anyMatch(name -> name.startsWith("jvm_gc_"));
         assertThat(samples.get("clockwise_topology_epoch{cluster=\"redis\"}")).isEqualTo(7);

@@ -31,7 +31,7 @@ class ServerDocumentTest {
     @Test
     void readsEveryFieldOfTheExampleInThePage() throws IOException {
         ServerDocument document = ServerDocument.parse(example(), FILE);
-        Admin admin = Objects.requireNonNull(document.admin());
+        AdminSettings admin = Objects.requireNonNull(document.admin());
         assertThat(admin.address().getPort()).isEqualTo(7071);
         assertThat(admin.token()).isEqualTo("a-secret-of-16-characters-or-more");
         assertThat(admin.tls())
@@ -88,7 +88,7 @@ class ServerDocumentTest {
     void whatIsLeftOutHasTheDefaultsOfThePage() {
         ServerDocument document = ServerDocument.parse(
                 "{\"clockwise\": 1, \"clusters\": [{\"name\": \"a\", \"topology\": \"t\"}]}", FILE);
-        Admin admin = Objects.requireNonNull(document.admin());
+        AdminSettings admin = Objects.requireNonNull(document.admin());
         assertThat(admin.address().getPort()).isEqualTo(7070);
         assertThat(admin.address().getAddress().isLoopbackAddress()).isTrue();
         assertThat(admin.token()).isNull();

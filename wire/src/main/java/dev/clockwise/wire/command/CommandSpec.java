@@ -16,7 +16,7 @@ public final class CommandSpec {
     private static final String CONFLICT = "' say differently";
 
     private final ServerCommand facts;
-    private final Judgement judgement;
+    private final Handling handling;
     private final List<KeySpec> keySpecs;
     private final CommandKind kind;
     private final KeyRule rule;
@@ -29,18 +29,18 @@ public final class CommandSpec {
     private final int firstChannel;
     private final boolean oneChannel;
 
-    CommandSpec(ServerCommand facts, Judgement judgement) {
+    CommandSpec(ServerCommand facts, Handling handling) {
         this.facts = facts;
-        this.judgement = judgement;
+        this.handling = handling;
         this.rule = KeyRule.of(facts.name());
         this.keyCount = KeyCount.of(facts.name());
         this.keySpecs =
                 facts.keySpecs().stream().filter(spec -> !spec.isOfChannels()).toList();
         this.onlyKey = rule == KeyRule.SPECS && treatment() != Treatment.REFUSED ? onlyKey(facts.arity()) : 0;
         this.step = keySpecs.isEmpty() ? 1 : keySpecs.get(0).step();
-        this.kind = judgement.kind() != null ? judgement.kind() : kindByFlags();
-        this.oneChannel = judgement.treatment() == Treatment.CHANNEL;
-        this.firstChannel = oneChannel || judgement.treatment() == Treatment.SUBSCRIBE ? 1 : 0;
+        this.kind = handling.kind() != null ? handling.kind() : kindByFlags();
+        this.oneChannel = handling.treatment() == Treatment.CHANNEL;
+        this.firstChannel = oneChannel || handling.treatment() == Treatment.SUBSCRIBE ? 1 : 0;
     }
 
     private int onlyKey(int arity) {
@@ -90,24 +90,24 @@ public final class CommandSpec {
      * {@link #treatment(Request)}.
      */
     public Treatment treatment() {
-        return judgement.treatment();
+        return handling.treatment();
     }
 
     /** What a router does with a request of it: XREAD blocks only if it is asked to. */
     public Treatment treatment(Request request) {
-        return judgement.treatment() == Treatment.KEYED && rule.blocks(request)
+        return handling.treatment() == Treatment.KEYED && rule.blocks(request)
                 ? Treatment.BLOCKING
-                : judgement.treatment();
+                : handling.treatment();
     }
 
     /** How the replies become one, where several nodes give one. */
     public Gather gather() {
-        return judgement.gather();
+        return handling.gather();
     }
 
     /** What its users should know; of a refused command, the reason. Can be empty. */
     public String note() {
-        return judgement.note();
+        return handling.note();
     }
 
     /** What a client gets as an error that sends a refused command. */
@@ -181,22 +181,22 @@ public final class CommandSpec {
      * @param first the node that taught this
      * @param second the node that taught the other facts
      */
-    CommandSpec agreedWith(ServerCommand other, Judgement judged, String first, String second) {
+    CommandSpec agreedWith(ServerCommand other, Handling handled, String first, String second) {
         if (isInConflict()) {
             return this;
         }
-        CommandSpec theirs = new CommandSpec(other, judged);
+        CommandSpec theirs = new CommandSpec(other, handled);
         if (!places().equals(theirs.places()) || treatment() != theirs.treatment()) {
             return new CommandSpec(
                     facts,
-                    Judgement.refusal("nodes '" + first + "' and '" + second + CONFLICT + " where its keys are"));
+                    Handling.refusal("nodes '" + first + "' and '" + second + CONFLICT + " where its keys are"));
         }
         boolean bothRead = kind == CommandKind.READ && theirs.kind == CommandKind.READ;
         CommandSpec stricter = kind == CommandKind.READ && !bothRead ? theirs : this;
         int arity = stricter.arity();
         int fewest = -Math.min(Math.abs(arity()), Math.abs(theirs.arity()));
         if (arity() != theirs.arity() && arity != fewest) {
-            return new CommandSpec(stricter.facts.withArity(fewest), stricter.judgement);
+            return new CommandSpec(stricter.facts.withArity(fewest), stricter.handling);
         }
         return stricter;
     }

@@ -37,7 +37,7 @@ public final class CommandTable {
     public static final int MOST_LEARNED = 4096;
 
     private final SortedMap<String, CommandSpec> specs;
-    private final Map<String, Judgement> judgements;
+    private final Map<String, Handling> handlings;
     /** For each command that was learned, the node that taught it first. */
     private final Map<String, String> teachers;
 
@@ -51,24 +51,24 @@ public final class CommandTable {
         static final CommandTable TABLE = load();
 
         private static CommandTable load() {
-            Map<String, Judgement> judgements = new HashMap<>();
+            Map<String, Handling> handlings = new HashMap<>();
             for (String line : lines("treatments.tsv")) {
                 String[] fields = line.split("\t", -1);
-                judgements.put(fields[0], Judgement.parse(fields));
+                handlings.put(fields[0], Handling.parse(fields));
             }
             List<ServerCommand> commands = new ArrayList<>();
             lines("redis-7.tsv").forEach(line -> commands.add(ServerCommand.parse(line)));
             SortedMap<String, CommandSpec> specs = new TreeMap<>();
             commands.forEach(
-                    command -> specs.put(command.name(), new CommandSpec(command, judgement(judgements, command))));
-            return new CommandTable(specs, judgements, Map.of());
+                    command -> specs.put(command.name(), new CommandSpec(command, handling(handlings, command))));
+            return new CommandTable(specs, handlings, Map.of());
         }
     }
 
     private CommandTable(
-            SortedMap<String, CommandSpec> specs, Map<String, Judgement> judgements, Map<String, String> teachers) {
+            SortedMap<String, CommandSpec> specs, Map<String, Handling> handlings, Map<String, String> teachers) {
         this.specs = Collections.unmodifiableSortedMap(specs);
-        this.judgements = judgements;
+        this.handlings = handlings;
         this.teachers = teachers;
         Map<String, Map<String, CommandSpec>> subcommands = new HashMap<>();
         for (CommandSpec spec : specs.values()) {
@@ -114,14 +114,14 @@ public final class CommandTable {
             }
             CommandSpec known = all.get(command.name());
             if (known == null) {
-                all.put(command.name(), new CommandSpec(command, judgement(judgements, command)));
+                all.put(command.name(), new CommandSpec(command, handling(handlings, command)));
                 taught.put(command.name(), node);
             } else {
                 String first = taught.getOrDefault(command.name(), node);
-                all.put(command.name(), known.agreedWith(command, judgement(judgements, command), first, node));
+                all.put(command.name(), known.agreedWith(command, handling(handlings, command), first, node));
             }
         }
-        return all.equals(specs) ? this : new CommandTable(all, judgements, taught);
+        return all.equals(specs) ? this : new CommandTable(all, handlings, taught);
     }
 
     /**
@@ -153,14 +153,14 @@ public final class CommandTable {
         return teachers.size();
     }
 
-    private static Judgement judgement(Map<String, Judgement> judgements, ServerCommand command) {
-        Judgement own = judgements.get(command.name());
+    private static Handling handling(Map<String, Handling> handlings, ServerCommand command) {
+        Handling own = handlings.get(command.name());
         if (own != null) {
             return own;
         }
         int bar = command.name().indexOf('|');
-        Judgement container = bar < 0 ? null : judgements.get(command.name().substring(0, bar));
-        return container != null && container.treatment() == Treatment.REFUSED ? container : Judgement.of(command);
+        Handling container = bar < 0 ? null : handlings.get(command.name().substring(0, bar));
+        return container != null && container.treatment() == Treatment.REFUSED ? container : Handling.of(command);
     }
 
     /**

@@ -85,27 +85,9 @@ final class LineScan {
      * @throws ProtocolException if that is no such number of 64 bits
      */
     static long length(ByteBuf in, int start, int end, String what) {
-        int digits = start < end && in.getByte(start) == '-' ? start + 1 : start;
-        boolean zero = digits < end && in.getByte(digits) == '0';
-        boolean plus = digits < end && in.getByte(digits) == '+';
-        if (plus || (zero && end - start > 1)) {
-            throw new ProtocolException("invalid " + what);
-        }
-        return number(in, start, end, what);
-    }
-
-    /**
-     * The number from {@code start} to {@code end}, with or without a sign.
-     *
-     * @throws ProtocolException if that is no number of 64 bits
-     */
-    static long number(ByteBuf in, int start, int end, String what) {
-        int at = start;
-        boolean negative = at < end && in.getByte(at) == '-';
-        if (negative || (at < end && in.getByte(at) == '+')) {
-            at++;
-        }
-        if (at == end) {
+        boolean negative = start < end && in.getByte(start) == '-';
+        int at = negative ? start + 1 : start;
+        if (at == end || (in.getByte(at) == '0' && end - start > 1)) {
             throw new ProtocolException("invalid " + what);
         }
         long below = 0; // the number's negative, since there is one more of these

@@ -1,77 +1,56 @@
 package dev.clockwise.wire.resp;
 
+import io.netty.util.ByteProcessor;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import io.netty.buffer.ByteBuf;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds where replies end, in RESP 2 or 3, without reading the values that they hold.
  *
- * <p>A frame is one reply, or one push message, with the attributes before it. The bytes given to a reader may arrive in
- * any pieces: frames and errors are the same. O(values) and the bytes of lines, however few arrive at a time; the bytes
- * of blobs are not looked at. 9 bytes of memory a level of nesting. After a breach of the protocol the reader only
- * repeats it. Not safe for several threads.
+ * <p>A frame is one reply, or one push message, with the attributes before it. Many clients share a connection, so the
+ * reader takes any depth, any length of a line and any text of a number. Only the bytes of a frame are limited. Streamed
+ * types are refused: Redis sends none.
+ *
+ * <p>Bytes may arrive in any pieces: frames and errors are the same. The bytes of blobs are not looked at, and memory is
+ * constant. After a breach of the protocol the reader only repeats it. Not safe for several threads.
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP 2 and 3</a>
- * @see <a href="https://github.com/redis/redis-specifications/blob/master/protocol/RESP3.md">streamed types</a>
  */
 public final class ReplyReader {
 
     /*
-     * The stack holds, for each aggregate that is open, how many values it still lacks. An attribute is an aggregate
-     * that is no value itself: when it closes, its parent lacks as many as before.
+     * One counter finds the end: how many values the frame still lacks. Each value takes one away. An aggregate adds
+     * its elements. An attribute adds its keys and values, but is no value itself.
      *
-     *    |1\r\n +ttl\r\n :3600\r\n  *2\r\n $1\r\n a\r\n  :1\r\n
-     *    open 2      1        0          2           1      0    and none is open: the frame ends
+     *               |1   +ttl   :3600   *2   $1 a   :1
+     *    lacking  1    3      2       1    2      1    0
      */
 
-    /** Lacks as many values as come before its end. */
-    private static final long STREAMED = -1;
-
-    /** The same of a map, where a key or the end comes next. */
-    private static final long STREAMED_KEY = -2;
-
-    /** The same of a map, where the value of a key comes next. */
-    private static final long STREAMED_VALUE = -3;
-
     private static final int NONE = -1;
-    private static final String BROKEN = "a line must end with CR LF";
 
-    private final Limits limits;
-    private final LineScan lines;
-    private final String tooLong;
-    private long[] lacking = new long[4];
-    private boolean[] attribute = new boolean[4];
-    private int depth;
+    private final int frameBytes;
+    private long lacking = 1;
 
     /** How many bytes of the frame have been understood. */
     private int at;
 
-    /** The length of the blob or chunk that begins at {@link #at}; {@link #NONE} where a line comes first. */
+    /** How many bytes behind {@link #at} were searched for the end of the line. */
+    private int searched;
+
+    /** The length of the blob that begins at {@link #at}; {@link #NONE} where a line comes first. */
     private int blob = NONE;
 
-    /** Whether that blob is verbatim text. */
-    private boolean verbatim;
-
-    /** Whether the chunks of a streamed string are being read. */
-    private boolean chunks;
-
-    /** Whether an attribute was read last, so that its value must come next. */
-    private boolean attributed;
-
-    /** Whether the frame ends here. */
-    private boolean whole;
+    /** Whether the outermost value has begun. Only attributes come before it. */
+    private boolean begun;
 
     private byte type;
     private @Nullable ProtocolException failure;
 
     /** A reader at the beginning of a reply. */
     public ReplyReader(Limits limits) {
-        this.limits = limits;
-        this.lines = new LineScan(limits);
-        this.tooLong = "a line must be at most " + limits.lineBytes() + " bytes (was longer)";
+        this.frameBytes = limits.frameBytes();
     }
 
     /**
@@ -92,10 +71,11 @@ public final class ReplyReader {
         }
         try {
             while (blob == NONE ? readLine(in) : readBlob(in)) {
-                if (whole) {
+                if (lacking == 0) {
                     int length = at;
                     at = 0;
-                    whole = false;
+                    lacking = 1;
+                    begun = false;
                     return length;
                 }
             }
@@ -129,88 +109,60 @@ public final class ReplyReader {
             return false;
         }
         byte first = in.getByte(from);
-        requireType(first);
-        int end = lines.end(in, from, at, tooLong, BROKEN);
+        if ("+-:,(#_$!=*~%|>".indexOf(first) < 0) {
+            throw new ProtocolException("a reply must not begin with " + LineScan.shown(first));
+        }
+        boolean outermost = !begun && lacking == 1 && first != '|';
+        require(first != '>' || outermost, "a push message must not lie in another value");
+        int end = lineEnd(in, from);
         if (end < 0) {
             return false;
         }
         at = end + 2 - start;
-        if (chunks) {
-            readChunk(in, from + 1, end);
-        } else if (first == '.') {
-            readEnd(end - from == 1);
-        } else {
-            attributed = false;
-            if (depth == 0 && first != '|') {
-                type = first;
-            }
-            readHead(first, in, from + 1, end);
+        if (outermost) {
+            begun = true;
+            type = first;
+        }
+        switch (first) {
+            case '$', '!', '=' -> beginBlob(first, LineScan.length(in, from + 1, end, "bulk length"));
+            case '*', '~', '>', '%', '|' ->
+                beginAggregate(first, LineScan.length(in, from + 1, end, "multibulk length"));
+            default -> lacking--;
         }
         return true;
     }
 
-    /** Fails as soon as a byte has arrived that begins nothing, for its line might never end. */
-    private void requireType(byte first) {
-        if (chunks) {
-            require(first == ';', "a chunk must begin with ';', not with ", first);
-        } else if (first == '.') {
-            require(depth > 0 && lacking[depth - 1] < 0, "the end of a stream where none is open");
-        } else {
-            require("+-:,(#_$!=*~%|>".indexOf(first) >= 0, "a reply must not begin with ", first);
-            require(first != '>' || depth == 0, "a push message must not lie in another value");
-        }
-    }
-
-    private void readHead(byte first, ByteBuf in, int from, int end) {
-        switch (first) {
-            case '$', '!', '=' -> readLength(first, in, from, end);
-            case '*', '~', '>' -> readCount(first, 1, in, from, end);
-            case '%', '|' -> readCount(first, 2, in, from, end);
-            default -> {
-                Scalars.require(first, in, from, end);
-                value();
+    /** The index of the next CR LF; negative until it arrives. An error of Redis may hold a CR or an LF alone. */
+    private int lineEnd(ByteBuf in, int from) {
+        int room = frameBytes - at;
+        int available = Math.min(in.writerIndex() - from, room);
+        while (searched < available) {
+            int feed = in.forEachByte(from + searched, available - searched, ByteProcessor.FIND_LF);
+            if (feed >= 0 && in.getByte(feed - 1) == '\r') {
+                searched = 0;
+                return feed - 1;
             }
+            searched = feed < 0 ? available : feed + 1 - from;
         }
+        if (available == room) {
+            throw LineScan.frameTooLong(frameBytes);
+        }
+        return NONE;
     }
 
-    private void readLength(byte first, ByteBuf in, int from, int end) {
-        if (first == '$' && isStream(in, from, end)) {
-            chunks = true;
-            return;
-        }
-        long length = LineScan.length(in, from, end, "bulk length");
+    private void beginBlob(byte first, long length) {
         if (length == -1 && first == '$') {
-            value();
+            lacking--;
             return;
         }
-        verbatim = first == '=';
-        require(length >= (verbatim ? 4 : 0), "invalid bulk length");
-        blob(length);
-    }
-
-    private static boolean isStream(ByteBuf in, int from, int end) {
-        return end - from == 1 && in.getByte(from) == '?';
-    }
-
-    private void readChunk(ByteBuf in, int from, int end) {
-        long length = LineScan.length(in, from, end, "chunk length");
-        require(length >= 0, "invalid chunk length");
-        if (length > 0) {
-            blob(length);
-        } else {
-            chunks = false;
-            value();
-        }
-    }
-
-    private void blob(long length) {
-        if (length > limits.frameBytes() - at - 2L) {
-            throw LineScan.frameTooLong(limits.frameBytes());
+        require(length >= 0, "invalid bulk length");
+        if (length > frameBytes - at - 2L) {
+            throw LineScan.frameTooLong(frameBytes);
         }
         blob = (int) length;
     }
 
-    /** Goes behind a blob or a chunk; false where it has not arrived whole. */
+    /** Goes behind a blob; false where it has not arrived whole. */
     private boolean readBlob(ByteBuf in) {
         int start = in.readerIndex() + at;
         if (in.writerIndex() - start < blob + 2) {
@@ -220,92 +172,28 @@ public final class ReplyReader {
         if (in.getByte(end) != '\r' || in.getByte(end + 1) != '\n') {
             throw new ProtocolException("expected CR LF behind a blob of " + blob + " bytes");
         }
-        require(!verbatim || in.getByte(start + 3) == ':', "verbatim text must begin with a kind of 3 bytes and ':'");
         at += blob + 2;
         blob = NONE;
-        verbatim = false;
-        if (!chunks) {
-            value();
-        }
+        lacking--;
         return true;
     }
 
-    private void readCount(byte first, int each, ByteBuf in, int from, int end) {
-        boolean isAttribute = first == '|';
-        if (first != '>' && !isAttribute && isStream(in, from, end)) {
-            open(first == '%' ? STREAMED_KEY : STREAMED, false);
-            return;
-        }
-        long count = LineScan.length(in, from, end, "multibulk length");
-        boolean isNull = count == -1 && first == '*';
-        require(count >= 0 || isNull, "invalid multibulk length");
+    private void beginAggregate(byte first, long count) {
+        require(count >= 0 || (count == -1 && first == '*'), "invalid multibulk length");
         require(count > 0 || first != '>', "a push message must have at least one value");
-        if (count > limits.values() / each) {
-            throw new ProtocolException(
-                    "an aggregate must have at most " + limits.values() + " values (a count was " + count + ")");
+        if (count > frameBytes - at) {
+            throw LineScan.frameTooLong(frameBytes);
         }
-        if (count > 0) {
-            open(count * each, isAttribute);
-        } else if (isAttribute) {
-            attributed = true;
-        } else {
-            value();
-        }
-    }
-
-    private void open(long values, boolean isAttribute) {
-        if (depth == limits.depth()) {
-            throw new ProtocolException("aggregates must be at most " + depth + " deep (were deeper)");
-        }
-        if (depth == lacking.length) {
-            lacking = Arrays.copyOf(lacking, 2 * depth);
-            attribute = Arrays.copyOf(attribute, 2 * depth);
-        }
-        lacking[depth] = values;
-        attribute[depth++] = isAttribute;
-    }
-
-    /** The end of a streamed aggregate. */
-    private void readEnd(boolean isBare) {
-        require(isBare, "the end of a stream must be a line of its own");
-        require(!attributed, "an attribute must have a value behind it");
-        require(lacking[depth - 1] != STREAMED_VALUE, "a map must have a value for each key");
-        depth--;
-        value();
-    }
-
-    /** A value is whole, and so may be the aggregates that it ends. */
-    private void value() {
-        while (depth > 0) {
-            long left = lacking[depth - 1];
-            if (left == STREAMED_KEY) {
-                lacking[depth - 1] = STREAMED_VALUE;
-            } else if (left == STREAMED_VALUE) {
-                lacking[depth - 1] = STREAMED_KEY;
-            } else if (left > 0) {
-                lacking[depth - 1] = left - 1;
-            }
-            if (left != 1) {
-                return;
-            }
-            depth--;
-            if (attribute[depth]) {
-                attributed = true;
-                return;
-            }
-        }
-        whole = true;
+        lacking += switch (first) {
+            case '|' -> 2 * count;
+            case '%' -> 2 * count - 1;
+            default -> Math.max(0, count) - 1;
+        };
     }
 
     private static void require(boolean holds, String message) {
         if (!holds) {
             throw new ProtocolException(message);
-        }
-    }
-
-    private static void require(boolean holds, String message, byte was) {
-        if (!holds) {
-            throw new ProtocolException(message + LineScan.shown(was));
         }
     }
 }

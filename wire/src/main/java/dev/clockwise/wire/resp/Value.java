@@ -1,5 +1,8 @@
 package dev.clockwise.wire.resp;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +50,7 @@ public sealed interface Value {
         }
     }
 
-    /** A double or a big number, as it was spelled. */
+    /** A double or a big number, as it was spelled. The spelling is not checked. */
     record Decimal(String number) implements Value {
         @Override
         public String toString() {
@@ -79,7 +82,39 @@ public sealed interface Value {
     record Values(byte type, List<Value> values) implements Value {
         @Override
         public String toString() {
-            return values.toString();
+            StringBuilder text = new StringBuilder();
+            flat().forEach(part -> text.append(part instanceof Byte ? "[" : part));
+            return text.toString();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Values many && flat().equals(many.flat());
+        }
+
+        @Override
+        public int hashCode() {
+            return flat().hashCode();
+        }
+
+        /** Types, single values and punctuation in a row. No recursion: a script can nest 8,000 deep. */
+        private List<Object> flat() {
+            List<Object> flat = new ArrayList<>();
+            Deque<Object> rest = new ArrayDeque<>(List.of(this));
+            while (!rest.isEmpty()) {
+                Object next = rest.pop();
+                if (next instanceof Values many) {
+                    flat.add(many.type);
+                    rest.push("]");
+                    for (int i = many.values.size() - 1; i >= 0; i--) {
+                        rest.push(many.values.get(i));
+                        rest.push(i > 0 ? ", " : "");
+                    }
+                } else {
+                    flat.add(next);
+                }
+            }
+            return flat;
         }
     }
 }

@@ -1,23 +1,27 @@
 package dev.clockwise.wire.resp;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Reads the values of a frame that {@link ReplyReader} found, which has seen to it that they are whole and within
- * limits. Attributes are passed over. O(bytes), and a stack frame a level of nesting. Stateless.
+ * limits. Attributes are passed over. O(bytes), at any depth of nesting. Stateless.
  */
 public final class ValueParser {
 
     /** What an own frame is read again with: it was held to limits before. */
-    private static final Limits FOUND =
-            new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    private static final Limits FOUND = Limits.DEFAULT.withFrameBytes(Integer.MAX_VALUE);
+
+    /** An aggregate that is being filled. */
+    private record Open(List<Value> values, long size) {}
 
     private final ByteBuf in;
+    private final Deque<Open> open = new ArrayDeque<>(1);
 
     private ValueParser(ByteBuf in) {
         this.in = in;
@@ -41,12 +45,6 @@ public final class ValueParser {
         }
         String count = parser.line();
         List<ByteBuf> elements = new ArrayList<>();
-        if (count.equals("?")) {
-            while (!parser.takeEnd()) {
-                elements.add(parser.skipped());
-            }
-            return elements;
-        }
         for (long left = Long.parseLong(count); left > 0; left--) {
             elements.add(parser.skipped());
         }
@@ -69,11 +67,24 @@ public final class ValueParser {
     }
 
     private Value value() {
+        Value outermost = next();
+        for (Open parent = open.peek(); parent != null; parent = open.peek()) {
+            if (parent.values.size() == parent.size) {
+                open.pop();
+            } else {
+                parent.values.add(next());
+            }
+        }
+        return outermost;
+    }
+
+    /** The next value. An aggregate is still empty, and lies on top of {@link #open}. */
+    private Value next() {
         byte type = type();
         return switch (type) {
             case '+' -> new Value.Text(lineBytes());
             case '-' -> new Value.Error(line());
-            case ':' -> new Value.Number(Long.parseLong(line()));
+            case ':' -> number(line());
             case ',', '(' -> new Value.Decimal(line());
             case '#' -> new Value.Truth(line().equals("t"));
             case '$' -> blob(line());
@@ -88,30 +99,24 @@ public final class ValueParser {
         };
     }
 
-    private Value blob(String length) {
-        if (length.equals("-1")) {
-            return new Value.Nothing();
+    private static Value number(String text) {
+        try {
+            return new Value.Number(Long.parseLong(text));
+        } catch (NumberFormatException e) {
+            return new Value.Decimal(text);
         }
-        if (!length.equals("?")) {
-            return new Value.Text(bytes(Integer.parseInt(length)));
-        }
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        for (int chunk = chunk(); chunk > 0; chunk = chunk()) {
-            whole.writeBytes(bytes(chunk));
-        }
-        return new Value.Text(whole.toByteArray());
     }
 
-    private int chunk() {
-        in.skipBytes(1);
-        return Integer.parseInt(line());
+    private Value blob(String length) {
+        return length.equals("-1") ? new Value.Nothing() : new Value.Text(bytes(Integer.parseInt(length)));
     }
 
     /** A text behind its kind, such as {@code txt:}. */
     private byte[] verbatim() {
         int length = Integer.parseInt(line());
-        in.skipBytes(4);
-        return bytes(length - 4);
+        int kind = length < 4 ? 0 : 4;
+        in.skipBytes(kind);
+        return bytes(length - kind);
     }
 
     private byte[] bytes(int length) {
@@ -125,25 +130,8 @@ public final class ValueParser {
             return new Value.Nothing();
         }
         List<Value> values = new ArrayList<>();
-        if (count.equals("?")) {
-            while (!takeEnd()) {
-                values.add(value());
-            }
-        } else {
-            for (long left = each * Long.parseLong(count); left > 0; left--) {
-                values.add(value());
-            }
-        }
+        open.push(new Open(values, each * Long.parseLong(count)));
         return new Value.Values(type, values);
-    }
-
-    /** Goes behind the end of a stream if it is here. */
-    private boolean takeEnd() {
-        if (in.getByte(in.readerIndex()) != '.') {
-            return false;
-        }
-        in.skipBytes(3);
-        return true;
     }
 
     private String line() {
@@ -151,8 +139,10 @@ public final class ValueParser {
     }
 
     private byte[] lineBytes() {
-        byte[] line = new byte[in.bytesBefore((byte) '\r')];
-        in.readBytes(line).skipBytes(2);
-        return line;
+        int end = in.readerIndex();
+        while (in.getByte(end) != '\r' || in.getByte(end + 1) != '\n') {
+            end++;
+        }
+        return bytes(end - in.readerIndex());
     }
 }

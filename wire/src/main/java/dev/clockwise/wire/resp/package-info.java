@@ -1,9 +1,8 @@
 /**
- * RESP, versions 2 and 3: frames found without reading what they hold.
- *
- * <p>{@link dev.clockwise.wire.resp.RequestReader} is for what clients say, {@link dev.clockwise.wire.resp.ReplyReader}
- * for what servers answer, {@link dev.clockwise.wire.resp.RespWriter} writes either. What comes of bytes that are not of
- * the protocol is told row by row in {@code misbehaving-peers.txt} among the tests.
+ * RESP 2 and 3. {@code RequestReader} turns a client's bytes into a {@code Request}. {@code ReplyReader} finds where a
+ * server's reply ends. Both give null until a frame is whole. {@code ValueParser} turns a reply into a {@code Value},
+ * for those who must look inside. {@code RespWriter} writes. Among the tests, {@code misbehaving-peers.txt} shows what
+ * happens to wrong bytes.
  */
 @NullMarked
 package dev.clockwise.wire.resp;

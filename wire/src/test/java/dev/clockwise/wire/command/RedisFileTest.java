@@ -52,17 +52,17 @@ class RedisFileTest {
     }
 
     @Test
-    void everyJudgementIsOfACommandAndEveryCommandWithoutKeysHasOne() throws IOException {
+    void everyHandlingIsOfACommandAndEveryCommandWithoutKeysHasOne() throws IOException {
         Path file = Generated.path(FOLDER + "treatments.tsv");
-        List<String> judged = Files.readAllLines(file).stream()
+        List<String> handled = Files.readAllLines(file).stream()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.substring(0, line.indexOf('\t')))
                 .toList();
-        assertThat(judged).doesNotHaveDuplicates();
+        assertThat(handled).doesNotHaveDuplicates();
         Set<String> names = CommandTable.redis7().specs().stream()
                 .map(CommandSpec::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(judged).filteredOn(name -> !names.contains(name)).hasSameElementsAs(OF_LATER_SERVERS);
+        assertThat(handled).filteredOn(name -> !names.contains(name)).hasSameElementsAs(OF_LATER_SERVERS);
         assertThat(CommandTable.redis7().specs())
                 .filteredOn(spec ->
                         spec.note().contains("is not known") || spec.note().contains("known to it alone"))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Frames and errors do not depend on the pieces that bytes arrive in; and nothing else is thrown. */
 class AnyPiecesTest {
 
-    private static final Limits SMALL = new Limits(60, 5, 3, 20, 8);
+    private static final Limits SMALL = new Limits(60, 5, 20);
 
     private static final List<String> REQUESTS = List.of(
             "*1\r\n",
@@ -45,12 +45,6 @@ class AnyPiecesTest {
             "|1\r\n",
             ">2\r\n",
             "~3\r\n",
-            "*?\r\n",
-            "%?\r\n",
-            ".\r\n",
-            "$?\r\n",
-            ";2\r\nab\r\n",
-            ";0\r\n",
             "=5\r\ntxt:a\r\n",
             "!3\r\nERR\r\n",
             ",1.5e3\r\n",

@@ -119,7 +119,5 @@ class LookedAtOnceTest {
         assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * head);
         byte[] request = bytes("*1\\r\\n$4000000\\r\\n\\{4000000*a}\\r\\n");
         assertThat(requestsTrickling(request)).isLessThanOrEqualTo((long) TIMES * head + request.length);
-        byte[] streamed = bytes("$?\\r\\n;2000000\\r\\n\\{2000000*a}\\r\\n;0\\r\\n");
-        assertThat(repliesTrickling(streamed)).isLessThanOrEqualTo((long) TIMES * head);
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class MisbehavingPeers {
 
     /** The limits that the table names. */
-    static final Limits LIMITS = new Limits(100_000, 1_000, 4, 65_536, 1_000);
+    static final Limits LIMITS = new Limits(100_000, 1_000, 65_536);
 
     /**
      * A row.

@@ -2,6 +2,8 @@ package dev.clockwise.wire.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
@@ -175,5 +177,24 @@ class RedisRepliesTest {
         assertThat(Escaped.of(bytes)).endsWith("*1\\r\\n>3\\r\\n$9\\r\\nsubscribe\\r\\n$1\\r\\na\\r\\n:1\\r\\n");
         assertThat(Outcome.ofReplies(Limits.DEFAULT, bytes).end())
                 .isEqualTo("error a push message must not lie in another value");
+    }
+
+    /** Scripts make the oddest replies. Each is one frame, and the next reply is found behind it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "local a = {} a[1] = a return a",
+                "local a = {} a.map = {k = a} return a",
+                "return {ok = string.rep('a', 70000)}",
+                "return {err = string.rep('a', 70000)}",
+                "return {{double = 0/0}, {double = -1/0}, {double = 1e308}}",
+                "return {{big_number = 'no number'}, {big_number = ''}}",
+                "return {verbatim_string = {format = '', string = ''}}",
+                // Redis 7.0 repeats an unknown option in its error, with the CR or the LF.
+                "#!lua \\\"a\\\\nb\\\\rc\\\"\\nreturn 1"
+            })
+    void ofScripts(String script) throws IOException {
+        assertThat(types(ask(List.of("HELLO 3", "EVAL \"" + script + "\" 0", "PING"))))
+                .matches("%.\\+");
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class RequestFuzzTest {
 
-    private static final Limits LIMITS = new Limits(1 << 12, 64, 8, 1 << 8);
+    private static final Limits LIMITS = new Limits(1 << 12, 64, 1 << 8);
 
     @FuzzTest(maxDuration = "", maxExecutions = 200_000)
     void anyBytes(byte[] bytes) {

@@ -217,12 +217,26 @@ class RoundTripTest {
     }
 
     @Test
-    void streamsAreJoined() {
-        ByteBuf frame = Unpooled.wrappedBuffer(Escaped.bytes(
-                "*?\\r\\n$?\\r\\n;2\\r\\nab\\r\\n;1\\r\\nc\\r\\n;0\\r\\n%?\\r\\n+k\\r\\n(7\\r\\n.\\r\\n.\\r\\n"));
-        Value map = new Value.Values((byte) '%', List.of(text("k"), new Value.Decimal("7")));
-        assertThat(ValueParser.parse(frame)).isEqualTo(new Value.Values((byte) '*', List.of(text("abc"), map)));
-        assertThat(ValueParser.elements(frame)).hasSize(2);
+    void deepValuesNeedNoDeepStack() {
+        ByteBuf frame = Unpooled.wrappedBuffer(Escaped.bytes("\\{50000**2\\r\\n}\\{50001*:1\\r\\n}"));
+        Value value = ValueParser.parse(frame);
+        assertThat(value.toString()).isEqualTo("[".repeat(50_000) + "1" + ", 1]".repeat(50_000));
+        assertThat(value).isEqualTo(ValueParser.parse(frame)).hasSameHashCodeAs(ValueParser.parse(frame));
+        assertThat(value).isNotEqualTo(ValueParser.parse(ValueParser.elements(frame).get(0)));
+    }
+
+    @Test
+    void onlyItsBytesLimitAnArray() {
+        assertThat(Outcome.ofReplies(Limits.DEFAULT, Escaped.latin("*100000000\r\n")).end())
+                .isEqualTo(Outcome.WAITS);
+    }
+
+    @Test
+    void oddValuesAreReadAsTheyAre() {
+        ByteBuf frame = Unpooled.wrappedBuffer(Escaped.latin("*3\r\n:1x\r\n-a\rb\nc\r\r\n=1\r\na\r\n"));
+        assertThat(ValueParser.parse(frame))
+                .isEqualTo(new Value.Values(
+                        (byte) '*', List.of(new Value.Decimal("1x"), new Value.Error("a\rb\nc\r"), text("a"))));
     }
 
     @Test

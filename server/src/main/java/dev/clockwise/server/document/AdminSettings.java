@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param token what they must show; null for nothing, on the loopback address only
  * @param tls by what files TLS is spoken; null for plain HTTP, on the loopback address only
  */
-public record Admin(
+public record AdminSettings(
         InetSocketAddress address,
         @Nullable String token,
         @Nullable Pem tls) {
@@ -18,6 +18,6 @@ public record Admin(
     /** Does not tell the token. */
     @Override
     public String toString() {
-        return "Admin[address=" + address + ", token " + (token == null ? "none" : "not shown") + ", tls=" + tls + "]";
+        return "AdminSettings[address=" + address + ", token " + (token == null ? "none" : "not shown") + ", tls=" + tls + "]";
     }
 }

@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param gather how replies become one
  * @param note the reason of a refusal, or what its users should know; can be empty
  */
-record Judgement(@Nullable CommandKind kind, Treatment treatment, Gather gather, String note) {
+record Handling(@Nullable CommandKind kind, Treatment treatment, Gather gather, String note) {
 
-    /** The judgement of a line of the file of treatments, behind its name. */
-    static Judgement parse(String[] fields) {
-        return new Judgement(
+    /** The handling of a line of the file of treatments, behind its name. */
+    static Handling parse(String[] fields) {
+        return new Handling(
                 fields[1].equals("-") ? null : CommandKind.valueOf(fields[1]),
                 Treatment.valueOf(fields[2]),
                 fields[3].equals("-") ? Gather.NONE : Gather.valueOf(fields[3]),
                 fields.length > 4 ? fields[4] : "");
     }
 
-    /** The judgement of a command that has no line: served by its keys if these can be known, else refused. */
-    static Judgement of(ServerCommand command) {
+    /** The handling of a command that has no line: served by its keys if these can be known, else refused. */
+    static Handling of(ServerCommand command) {
         if (command.flags().contains("admin")) {
             return refusal("it administers a server: ask the node");
         }
@@ -45,10 +45,10 @@ record Judgement(@Nullable CommandKind kind, Treatment treatment, Gather gather,
             return refusal("its keys are known to it alone");
         }
         boolean blocking = command.flags().contains("blocking");
-        return new Judgement(null, blocking ? Treatment.BLOCKING : Treatment.KEYED, Gather.NONE, "");
+        return new Handling(null, blocking ? Treatment.BLOCKING : Treatment.KEYED, Gather.NONE, "");
     }
 
-    static Judgement refusal(String reason) {
-        return new Judgement(null, Treatment.REFUSED, Gather.NONE, reason);
+    static Handling refusal(String reason) {
+        return new Handling(null, Treatment.REFUSED, Gather.NONE, reason);
     }
 }

@@ -1,0 +1,74 @@
+package dev.clockwise.cli.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The log goes to a pipe of the system that nobody reads. */
+@Timeout(20)
+class FullPipeTest {
+
+    private static final Logger LOG = LoggerFactory.getLogger("dev.clockwise.test");
+    private static final int EVENTS = 4000;
+
+    private final Pipe pipe;
+    private final AtomicLong clock = new AtomicLong();
+    private final Logs logs;
+
+    FullPipeTest() throws IOException {
+        pipe = Pipe.open();
+        logs = Logs.start(
+                new PrintStream(Channels.newOutputStream(pipe.sink()), true, UTF_8), LogFormat.TEXT, clock::get);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        pipe.source().close();
+        pipe.sink().close();
+        logs.close();
+    }
+
+    private void flood() {
+        for (int i = 0; i < EVENTS; i++) {
+            clock.addAndGet(RateLimit.WINDOW.toNanos());
+            LOG.info("{} event {}", "x".repeat(1000), i);
+        }
+    }
+
+    @Test
+    void eachLineIsWrittenOrCountedInItsPlace() throws IOException {
+        flood();
+        BufferedReader reader = new BufferedReader(Channels.newReader(pipe.source(), UTF_8));
+        int written = 0;
+        int dropped = 0;
+        while (written + dropped < EVENTS) {
+            String line = reader.readLine();
+            if (line.contains("lines of the log were dropped")) {
+                dropped += Integer.parseInt(line.split(" ", -1)[2]);
+            } else {
+                assertThat(line).endsWith(" event " + (written + dropped));
+                written++;
+            }
+        }
+        assertThat(dropped).isPositive().isEqualTo(EVENTS - written);
+        LOG.info("goes on");
+        assertThat(reader.readLine()).endsWith("goes on");
+    }
+
+    @Test
+    void theLogCanBeClosed() {
+        flood();
+        logs.close();
+    }
+}
