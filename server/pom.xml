@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-local</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-topology</artifactId>
     </dependency>
     <dependency>

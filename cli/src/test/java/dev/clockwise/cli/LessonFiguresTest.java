@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Share;
 import dev.clockwise.testkit.Peer;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Walks through all scenes by keyboard alone. It runs the commands that they show, and compares every figure. */
 class LessonFiguresTest extends InBrowser {
@@ -52,6 +54,10 @@ class LessonFiguresTest extends InBrowser {
         weight();
         next("copies");
         copies();
+        next("miss");
+        miss();
+        next("full");
+        full();
         next("load");
         load();
     }
@@ -103,6 +109,37 @@ class LessonFiguresTest extends InBrowser {
             assertThat(text(".core")).isEqualTo(way.get("owner").asString() + " keeps it");
             assertThat(texts("img")).isEmpty();
         }
+    }
+
+    /** Times differ from run to run, so this compares with the answer that the page itself got. */
+    private void miss() {
+        browser.eval("""
+                const json = Response.prototype.json;
+                Response.prototype.json = async function () { return window.answer = await json.call(this); };0
+                """);
+        tabTo(".hint button");
+        browser.press("Enter");
+        await("[data-done=false]");
+        rest("scene=miss");
+        assertThat(texts(".name"))
+                .containsExactly("GET user:42 → nothing", "ask the database", "SET user:42 Ada → OK", "GET user:42 → Ada");
+        double hit = browser.eval("answer.steps[2].micros").asDouble() / 1000;
+        assertThat(Double.parseDouble(text(".core b").replace(" ms", ""))).isCloseTo(hit, within(hit < 1 ? .006 : .51));
+        assertThat(texts(".figure")).contains("50 ms").endsWith(text(".core b"));
+    }
+
+    private void full() throws Exception {
+        assertEvicted("bat");
+        choose('C');
+        rest("read=3");
+        assertEvicted("ant");
+    }
+
+    private void assertEvicted(String key) throws Exception {
+        Process curl = new ProcessBuilder("bash", "-c", texts(".commands code").get(0)).start();
+        JsonNode run = JsonMapper.shared().readTree(curl.getInputStream());
+        assertThat(texts(".slot:not(.hollow)")).containsExactlyElementsOf(run.get("after").propertyNames());
+        assertThat(texts(".core b, .slot.hollow, .row .hollow")).containsExactly(key, key, key);
     }
 
     private void loss() throws Exception {

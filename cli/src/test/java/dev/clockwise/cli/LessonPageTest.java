@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The lesson for every reader and every fleet. {@link LessonFiguresTest} checks what it says. */
 class LessonPageTest extends InBrowser {
 
-    private static final List<String> SCENES = List.of("arrival", "key", "loss", "points", "weight", "copies", "load");
+    private static final List<String> SCENES = List.of("arrival", "key", "loss", "points", "weight", "copies", "miss", "full", "load");
     private static final String TOKEN = "0123456789abcdef";
 
     @AutoClose
@@ -57,6 +57,9 @@ class LessonPageTest extends InBrowser {
             }
         }
         assertThat(texts(".time a")).hasSameSizeAs(SCENES);
+        assertThat(browser.eval("document.querySelector('.time .act').getBoundingClientRect().right").asDouble())
+                .as("the scenes leave room for the last button")
+                .isLessThan(width);
         assertThat(places).as("the ring stays in its place").hasSize(1);
     }
 
@@ -77,7 +80,7 @@ class LessonPageTest extends InBrowser {
         for (String scene : SCENES) {
             browser.prefer("light", false);
             open(scene, 1);
-            String end = text("main");
+            String end = endOf(scene);
             browser.prefer("light", true);
             open(scene, 0);
             Set<String> trails = new HashSet<>();
@@ -92,8 +95,21 @@ class LessonPageTest extends InBrowser {
             assertThat(trails)
                     .as("a key only stands at nodes")
                     .hasSizeLessThanOrEqualTo(2 + texts(".steps li").size());
-            assertThat(text("main")).isEqualTo(end);
+            assertThat(endOf(scene)).isEqualTo(end);
         }
+    }
+
+    /** The words of a scene. Real commands have other times at each visit, so those are left out. */
+    private String endOf(String scene) {
+        return scene.matches("miss|full") ? text("main").replaceAll("[\\d.]+ (ms|s|→)", "") : text("main");
+    }
+
+    @Test
+    void withoutARedisOfItsOwnTheLessonHasNoRealCommands() throws IOException {
+        page.restartAdmin(() -> {}, null);
+        browser.open(page.url() + "?t=1#miss");
+        await("[data-scene=arrival]");
+        assertThat(texts(".time a")).hasSize(SCENES.size() - 2).doesNotContain("Miss", "Memory");
     }
 
     @Test

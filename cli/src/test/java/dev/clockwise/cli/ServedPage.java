@@ -45,7 +45,7 @@ final class ServedPage implements AutoCloseable {
                   - { name: cache, listen: 127.0.0.1:0, topology: cache.yaml }
                   - { name: other, listen: 127.0.0.1:0, topology: other.yaml }
                 """)));
-        admin = Admin.start(AdminOptions.loopback(0), served());
+        admin = Admin.start(AdminOptions.loopback(0), served(), true);
     }
 
     private Served served() {
@@ -80,7 +80,7 @@ final class ServedPage implements AutoCloseable {
         }
     }
 
-    /** Stops the admin, does something, and starts the admin again at its address. */
+    /** Stops the admin, does something, and starts the admin again at its address, without a Redis for the lesson. */
     void restartAdmin(Runnable meanwhile, @Nullable String token) throws IOException {
         AdminOptions options = new AdminOptions(admin.address(), token, null);
         admin.close();

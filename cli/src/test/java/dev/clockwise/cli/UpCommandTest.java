@@ -142,6 +142,7 @@ class UpCommandTest {
         assertThat(browser.toFile().setExecutable(true)).isTrue();
         try (Up up = up("--embedded", "1", "--admin-port", "0", "--open")) {
             assertThat(up.printed().get(0)).isEqualTo("see why keys barely move: " + up.first(ADMIN) + "/");
+            assertThat(up.get("/").body()).as("real commands in the lesson").contains("data-redis=\"true\"");
             do {
                 assertThat(up.get("/").body()).contains("page/lesson.js");
             } while (!Files.exists(folder.resolve("browser.url")));
@@ -329,6 +330,7 @@ class UpCommandTest {
                     .map(each -> "127.0.0.1:" + each.port())
                     .collect(Collectors.joining(","));
             try (Up up = up("--nodes", nodes, "--admin-port", "0")) {
+                assertThat(up.get("/page/run").statusCode()).as("no Redis for the lesson").isEqualTo(404);
                 int port = Integer.parseInt(up.first(SERVING));
                 while (!"+OK".equals(answer(port, "SET {u}:0 x"))) {
                     Thread.onSpinWait();

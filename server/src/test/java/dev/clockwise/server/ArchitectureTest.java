@@ -24,6 +24,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise",
                         "dev.clockwise.topology..",
                         "dev.clockwise.hash",
+                        "dev.clockwise.local",
                         "dev.clockwise.mover",
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",
@@ -50,6 +51,15 @@ class ArchitectureTest extends ModuleArchitecture {
                         "javax.net.ssl",
                         "org.jspecify.annotations",
                         "org.slf4j"));
+    }
+
+    @Test
+    void onlyTheLessonStartsAServer() {
+        noClasses()
+                .that(not(resideInAnyPackage("dev.clockwise.server.page")))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("dev.clockwise.local"))
+                .check(classes);
     }
 
     @Test

@@ -158,7 +158,7 @@ public final class UpCommand implements Callable<Integer> {
                 DemoTopology inside = inside();
                 TopologySource source = source(inside);
                 RedisListener listener = RedisListener.start(source, options(at, loops));
-                Admin admin = admin(operators, listener)) {
+                Admin admin = admin(operators, listener, source)) {
             listener.showNameplates();
             PageAddress.tell(terminal, admin, open);
             tell(listener, admin, source, inside);
@@ -170,12 +170,13 @@ public final class UpCommand implements Callable<Integer> {
         return Exit.FINE;
     }
 
-    private static @Nullable Admin admin(@Nullable AdminOptions options, RedisListener listener) {
+    private static @Nullable Admin admin(@Nullable AdminOptions options, RedisListener listener, TopologySource source) {
         if (options == null) {
             return null;
         }
+        boolean ownServers = source instanceof EmbeddingSource own && source.current().nodes().stream().anyMatch(own::started);
         try {
-            return Admin.start(options, Served.by(List.of(listener), Version.NUMBER));
+            return Admin.start(options, Served.by(List.of(listener), Version.NUMBER), ownServers);
         } catch (IOException e) {
             throw new Fault(e.getMessage() + " (--admin-port 0), or --admin-port off; nothing was started", e);
         }

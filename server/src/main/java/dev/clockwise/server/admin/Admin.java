@@ -10,10 +10,12 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.clockwise.server.ListenRefusal;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -29,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers operators over HTTP, and serves the page. It changes nothing. Each connection has a thread of its own, so a slow
+ * Answers operators over HTTP, and serves the page. It changes nothing in the router or its nodes. Each connection has a thread of its own, so a slow
  * reader delays nobody. Operators and the page have a {@link Lane} each, so neither waits for the other. Safe for any thread.
  */
 public final class Admin implements AutoCloseable {
@@ -44,6 +46,12 @@ public final class Admin implements AutoCloseable {
 
     /** So many requests of the page may wait. A browser sends six at a time. */
     private static final int PAGE_REQUESTS = 16;
+
+    /** So many runs may wait for the lesson's Redis. */
+    private static final int RUNS = 8;
+
+    /** The only path that takes a POST. */
+    private static final String RUN = "/page/run";
 
     private static final int BACKLOG = 16;
 
@@ -65,6 +73,7 @@ public final class Admin implements AutoCloseable {
     /** The page's files. They hold no secret and need no token, because a browser's address bar cannot send one. */
     private final Map<String, Answer> files = new TreeMap<>();
 
+    private final LessonRedis lessonRedis = new LessonRedis();
     private final Gate gate;
     private final HttpServer server;
     private final ExecutorService threads = new ThreadPoolExecutor(
@@ -74,14 +83,14 @@ public final class Admin implements AutoCloseable {
     private final RouterMetrics metrics;
     private final String scheme;
 
-    private Admin(AdminOptions options, Served served) throws IOException {
+    private Admin(AdminOptions options, Served served, boolean mayStartRedis) throws IOException {
         TlsFiles tls = options.tls();
         scheme = tls == null ? "http" : "https";
         gate = new Gate(options.token());
         server = bound(options.address(), tls);
         metrics = new RouterMetrics(served);
         addOperators(served);
-        addPage(served, options.token() != null);
+        addPage(served, options.token() != null, mayStartRedis);
         server.setExecutor(threads);
         var unused = server.createContext("/", this::serve);
         server.start();
@@ -101,10 +110,10 @@ public final class Admin implements AutoCloseable {
         pages.put("/topology", lane.of(new TopologyPage(served)));
     }
 
-    private void addPage(Served served, boolean token) {
+    private void addPage(Served served, boolean token, boolean mayStartRedis) {
         files.put(
                 "/",
-                Answer.text(PageFiles.type("index.html"), PageFiles.index(token))
+                Answer.text(PageFiles.type("index.html"), PageFiles.index(token, mayStartRedis))
                         .withGzip());
         for (String name : PageFiles.names()) {
             files.put(
@@ -127,6 +136,9 @@ public final class Admin implements AutoCloseable {
                 new LoadPage(served));
         facts.forEach((path, page) ->
                 pages.put(path, lane.of(query -> page.answer(query).withGzip())));
+        if (mayStartRedis) {
+            pages.put(RUN, new Lane(1, RUNS).of(query -> LessonPages.run(query, lessonRedis).withGzip()));
+        }
     }
 
     /**
@@ -135,7 +147,16 @@ public final class Admin implements AutoCloseable {
      * @throws IOException if it cannot listen where it should, or has no certificate
      */
     public static Admin start(AdminOptions options, Served served) throws IOException {
-        return new Admin(options, served);
+        return start(options, served, false);
+    }
+
+    /**
+     * The same, with a choice about the lesson.
+     *
+     * @param mayStartRedis whether the lesson has its two scenes with real commands; they start a {@link LessonRedis}
+     */
+    public static Admin start(AdminOptions options, Served served, boolean mayStartRedis) throws IOException {
+        return new Admin(options, served, mayStartRedis);
     }
 
     private static void configure(String property, String value) {
@@ -184,21 +205,17 @@ public final class Admin implements AutoCloseable {
 
     private Answer answer(HttpExchange exchange) throws InterruptedException {
         String query = exchange.getRequestURI().getRawQuery();
-        Headers headers = exchange.getRequestHeaders();
-        Answer file = files.get(exchange.getRequestURI().getPath());
-        Answer refusal = gate.refuse(
-                file != null,
-                exchange.getRequestMethod(),
-                exchange.getRequestURI().toString(),
-                headers.getFirst("Authorization"),
-                headers.getFirst("Host"));
+        String path = exchange.getRequestURI().getPath();
+        Answer file = files.get(path);
+        Page page = pages.get(path);
+        List<String> methods = page != null && path.equals(RUN) ? List.of("POST") : List.of("GET", "HEAD");
+        Answer refusal = gate.refuse(exchange, file != null, methods);
         if (refusal != null) {
             return refusal;
         }
         if (file != null) {
             return file;
         }
-        Page page = pages.get(exchange.getRequestURI().getPath());
         if (page == null) {
             return Answer.error(404, "nothing is at this path: ask for one of /, " + String.join(", ", pages.keySet()));
         }
@@ -258,5 +275,6 @@ public final class Admin implements AutoCloseable {
         server.stop(0);
         var unused = threads.shutdownNow();
         var unusedLooks = looks.shutdownNow();
+        lessonRedis.close();
     }
 }

@@ -1,8 +1,11 @@
 package dev.clockwise.server.admin;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Who may ask, and how. Safe for any thread. */
@@ -22,26 +25,40 @@ final class Gate {
      * The refusal of a request; null where it is let in.
      *
      * @param needsNoToken whether it asks for a file of the page
-     * @param authorization the header of this name; null for none
-     * @param host the header of this name; null for none
+     * @param methods those that its path answers
      */
     @Nullable
-    Answer refuse(
-            boolean needsNoToken, String method, String target, @Nullable String authorization, @Nullable String host) {
-        if (token != null && !needsNoToken && !knows(token, authorization)) {
+    Answer refuse(HttpExchange request, boolean needsNoToken, List<String> methods) {
+        Headers headers = request.getRequestHeaders();
+        String method = request.getRequestMethod();
+        if (token != null && !needsNoToken && !knows(token, headers.getFirst("Authorization"))) {
             return Answer.error(401, "a token is needed: send Authorization: Bearer and the admin's token")
                     .with("WWW-Authenticate", "Bearer");
         }
-        if (token == null && !isPlainHost(host)) {
+        if (token == null && !isPlainHost(headers.getFirst("Host"))) {
             return Answer.error(421, "the Host must be an address or localhost: ask by one of these");
         }
-        if (!method.equals("GET") && !method.equals("HEAD")) {
-            return Answer.error(405, "only GET and HEAD are answered").with("Allow", "GET, HEAD");
+        if (!methods.contains(method)) {
+            return Answer.error(405, "this path answers only " + String.join(" and ", methods))
+                    .with("Allow", String.join(", ", methods));
         }
-        if (target.length() > LONGEST_TARGET) {
+        if (method.equals("POST") && !isSameOrigin(headers)) {
+            return Answer.error(403, "a page of another origin may not POST: use the admin's own page; nothing was run");
+        }
+        if (request.getRequestURI().toString().length() > LONGEST_TARGET) {
             return Answer.error(414, "what is asked for must have at most " + LONGEST_TARGET + " characters");
         }
         return null;
+    }
+
+    /** The browser's own verdict comes first, because a proxy may change the Host. Programs such as curl name no origin. */
+    private static boolean isSameOrigin(Headers headers) {
+        String site = headers.getFirst("Sec-Fetch-Site");
+        if (site != null) {
+            return site.equals("same-origin");
+        }
+        String origin = headers.getFirst("Origin");
+        return origin == null || origin.endsWith("://" + headers.getFirst("Host"));
     }
 
     private static boolean knows(byte[] token, @Nullable String authorization) {

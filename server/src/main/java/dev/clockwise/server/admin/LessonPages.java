@@ -3,6 +3,8 @@ package dev.clockwise.server.admin;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.server.page.Lesson;
+import dev.clockwise.server.page.LessonRedis;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -39,6 +41,23 @@ final class LessonPages {
         query.allow("nodes", "points", "key", "keyBase64", "copies");
         int copies = query.whole("copies", 1, MOST_COPIES);
         return Answer.json(200, json -> Lesson.walk(json, ring(query), ExplainPage.key(query), copies));
+    }
+
+    /** Runs the fixed commands of a scene. No text of the query reaches Redis. */
+    static Answer run(Query query, LessonRedis redis) throws InterruptedException {
+        query.allow("scene", "read");
+        String scene = Objects.requireNonNullElse(query.text("scene"), "");
+        int read = query.whole("read", 1, LessonRedis.KEYS.size());
+        try {
+            return switch (scene) {
+                case "miss" -> Answer.json(200, redis.miss());
+                case "full" -> Answer.json(200, redis.full(read - 1));
+                default -> throw new BadQueryException("scene must be miss or full (was \"" + scene + "\")");
+            };
+        } catch (IOException e) {
+            return Answer.error(
+                    503, "the lesson's Redis failed (" + e.getMessage() + "): ask again; your nodes are unchanged");
+        }
     }
 
     private static Placement ring(Query query) {

@@ -67,12 +67,12 @@ public final class Lesson {
                 .toArray();
     }
 
-    /** Writes where the drawn keys lie. */
+    /** Writes where the drawn keys lie. Four digits are right to a tenth of a pixel. */
     public static void keys(Json json) {
         json.array(
                 "turns",
                 Arrays.stream(DRAWN).mapToObj(Position::of).toList(),
-                position -> json.number(Frame.rounded(Frame.turn(HASH.space(), position))));
+                position -> json.number(Math.round(Frame.turn(HASH.space(), position) * 1e4) / 1e4));
     }
 
     /** Writes the frame of a change, its points, and who owns each drawn key. */

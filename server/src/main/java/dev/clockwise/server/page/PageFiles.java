@@ -31,13 +31,13 @@ public final class PageFiles {
     public static List<String> names() {
         return Stream.concat(
                         STAGE.stream(),
-                        Stream.of("lesson.js", "scenes.js", "load.js", "server.js", "page.css", "icon.svg"))
+                        Stream.of("lesson.js", "scenes.js", "cache.js", "load.js", "server.js", "page.css", "icon.svg"))
                 .toList();
     }
 
-    /** The lesson's HTML. It tells the scripts whether they must ask for a token. */
-    public static String index(boolean token) {
-        return read("index.html").replace("{{token}}", Boolean.toString(token));
+    /** The lesson's HTML. It tells the scripts whether they must ask for a token, and whether there is a {@link LessonRedis}. */
+    public static String index(boolean token, boolean redis) {
+        return read("index.html").replace("{{token}}", Boolean.toString(token)).replace("{{redis}}", Boolean.toString(redis));
     }
 
     /** The text of a file. */

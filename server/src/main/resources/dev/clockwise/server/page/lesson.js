@@ -1,4 +1,5 @@
 // The lesson: which scenes there are, and which one the address names.
+import { full, miss } from './cache.js';
 import { load } from './load.js';
 import { arrival, copies, key, loss, points, weight } from './scenes.js';
 import { ask } from './server.js';
@@ -11,8 +12,10 @@ const SCENES = [
   { id: 'points', name: 'Points', open: points },
   { id: 'weight', name: 'Weight', open: weight },
   { id: 'copies', name: 'Copies', open: copies },
+  { id: 'miss', name: 'Miss', open: miss, redis: true },
+  { id: 'full', name: 'Memory', open: full, redis: true },
   { id: 'load', name: 'Your nodes', open: load },
-];
+].filter(scene => !scene.redis || document.documentElement.dataset.redis === 'true');
 
 let visit;
 

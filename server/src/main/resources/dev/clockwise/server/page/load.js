@@ -1,9 +1,9 @@
 // The last scene: the nodes that this router serves, as a wheel. Width is a node's share, height its load.
 import { html, nothing, svg } from './lit-html.js';
 import { Clock, during, mix, travel } from './motion.js';
-import { badge, core, count, inOrder, looks, most, percent, plural, quoted, rows, shareText, sum } from './parts.js';
+import { badge, core, count, inOrder, looks, most, percent, plural, rows, shareText, sum } from './parts.js';
 import { BAND, OUTSIDE, pins, sectors, track, zoom } from './ring.js';
-import { needsToken, oneAtATime, pause } from './server.js';
+import { curl, oneAtATime, pause } from './server.js';
 import { draw } from './stage.js';
 
 const EVERY = 2000, WINDOW = 10000;
@@ -105,8 +105,6 @@ function coreOf({ arcs, load, busiest }) {
 
 export async function load(ask) {
   const meter = new Meter(), change = new Clock(draw);
-  const address = new URL('metrics', location.origin + location.pathname).href;
-  const header = needsToken ? ' -H "Authorization: Bearer $TOKEN"' : '';
   const query = {};
   let wheel, panel;
   const choose = cluster => {
@@ -140,7 +138,7 @@ export async function load(ask) {
         panel,
         disc: { drawing: drawing(wheel, t, travel(change.t, 0, 1)), core: coreOf(wheel), caption: CAPTION },
         tip: under && html`<bdi>${under.node.name}</bdi> · share ${percent(under.share)} % · load ${percent(under.load)} %`,
-        commands: [`curl -s${header} ${quoted(address)} | grep -E 'share_ratio|commands_total'`],
+        commands: [`${curl('metrics')} | grep -E 'share_ratio|commands_total'`],
       };
     },
   };

@@ -60,9 +60,9 @@ export const shareText = (now, was) =>
 
 /**
  * A bar for each node. A row is { node, now, was, line, hollow, text, pressed }; a bar of `full` fills the width.
- * With `choose` the rows are buttons, and `verb` says what they do. With `named` they show full names and scroll.
+ * With `choose` those with `pressed` are buttons, and `verb` says what they do. With `named` they show full names and scroll.
  */
-export function rows(list, { full, choose, verb, named }) {
+export function rows(list, { full, choose, verb, named, label = 'Nodes' }) {
   const width = value => `width:${(100 * Math.min(1, value / full) || 0).toFixed(2)}%`;
   const cells = ({ node, now, was = 0, line, hollow, text }) => html`
     ${badge(node, hollow ? 'hollow' : '')}
@@ -73,11 +73,11 @@ export function rows(list, { full, choose, verb, named }) {
       <i class="line" ?hidden=${!line} .style=${width(line)}></i>
     </span>
     <span class="figure">${text}</span>`;
-  const row = each => choose
+  const row = each => choose && 'pressed' in each
     ? html`<li><button class="row" aria-pressed=${each.pressed} @click=${() => choose(each.node.id)}>
         <span class="spoken">${verb}</span>${cells(each)}</button></li>`
     : html`<li class="row">${cells(each)}</li>`;
-  return html`<ul class="rows ${named ? 'named' : ''} ${list.length > 6 ? 'many' : ''}" aria-label="Nodes"
+  return html`<ul class="rows ${named ? 'named' : ''} ${list.length > 6 ? 'many' : ''}" aria-label=${label}
     tabindex=${named ? 0 : nothing}>${list.map(row)}</ul>`;
 }
 

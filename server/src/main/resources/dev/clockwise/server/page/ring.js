@@ -16,7 +16,7 @@ export const zoom = () => phone.matches ? 1.45 : 1;
 
 const short = number => Math.round(number * 100) / 100;
 const xy = (turn, radius) => [radius * Math.sin(turn * TAU), -radius * Math.cos(turn * TAU)];
-const at = (turn, radius) => `${short(radius * Math.sin(turn * TAU))} ${short(-radius * Math.cos(turn * TAU))}`;
+export const at = (turn, radius) => `${short(radius * Math.sin(turn * TAU))} ${short(-radius * Math.cos(turn * TAU))}`;
 
 /** How far it is from one place to another, clockwise. */
 export const ahead = (from, to) => to - from - Math.floor(to - from);
@@ -28,7 +28,7 @@ function curve(from, to, radius) {
 }
 
 /** Paints pieces of { from, to, node } between two radii. A piece may have radii of its own. */
-export function sectors(pieces, radii, pale = 0) {
+export function sectors(pieces, radii = BAND, pale = 0) {
   const paths = new Map();
   for (const { from, to, node, radii: [inner, outer] = radii } of pieces) {
     if (to <= from || outer <= inner) continue;

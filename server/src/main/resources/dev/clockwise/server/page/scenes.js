@@ -6,13 +6,14 @@ import { BAND, Swarm, Sweep, ahead, band, circled, hand, moves, pins, sectors, t
 import { oneAtATime } from './server.js';
 import { play, stop } from './stage.js';
 
-const ALL = [...'ABCDE'], NODES = looks(ALL), STILL = new Sweep(0);
+const ALL = [...'ABCDE'];
+export const NODES = looks(ALL), STILL = new Sweep(0);
 const named = id => badge(NODES.get(id));
 const without = id => ALL.filter(each => each !== id);
 const command = (verb, nodes, points, more = '') =>
   `./clockwise ${verb} --nodes ${nodes} --placement lesson --points ${points} ${more}`.trim();
 
-let swarm;
+let swarm, firstWalk;
 
 /** A change of the lesson's ring, with the look of a node wherever the server names one. */
 async function frameOf(ask, query) {
@@ -23,10 +24,13 @@ async function frameOf(ask, query) {
   return { ...frame, nodes, arcs };
 }
 
-const pointsOf = (frame, side) => frame.points[side].map(({ node, turn }) => ({ node: NODES.get(node), turn }));
+/** The plain ring, and the way of user:42 on it. Two scenes share them. */
+export const plainWalk = async ask => firstWalk ??= await Promise.all([frameOf(ask, {}), ask('walk', { key: 'user:42' })]);
+
+export const pointsOf = (frame, side) => frame.points[side].map(({ node, turn }) => ({ node: NODES.get(node), turn }));
 
 /** The keys during a sweep. A key flips and swells. It never blends, because a mixed colour would name no node. */
-function keys(owners, sweep, { pale = () => 0, lift = 0 }) {
+export function keys(owners, sweep, { pale = () => 0, lift = 0 }) {
   return swarm.draw(owners, key => {
     const before = owners.before[key.number], after = owners.after[key.number];
     if (before === after) return { node: NODES.get(before), pale: pale(key), size: 1, lift: 0 };
@@ -75,8 +79,8 @@ export async function arrival(ask) {
 }
 
 export async function key(ask) {
-  let typed = 'user:42', handFrom = 0, handAt = 0;
-  let [frame, way] = await Promise.all([frameOf(ask, {}), ask('walk', { key: typed })]);
+  let [frame, way] = await plainWalk(ask);
+  let typed = way.key, handFrom = 0, handAt = 0;
   const follow = oneAtATime(async () => {
     [way, handFrom] = [await ask('walk', { key: typed.toWellFormed() }), handAt];
     scene.ms = 2200;

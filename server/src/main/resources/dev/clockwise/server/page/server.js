@@ -1,9 +1,10 @@
 // The only way to the server. Every fact on the page comes through ask(); docs/admin.md describes the answers.
+import { quoted } from './parts.js';
 
 const AGAIN = 2000, PATIENCE = 10000, TOKEN = `clockwise token ${location.pathname}`;
 const notice = document.querySelector('.notice'), dialog = document.querySelector('dialog');
 
-export let needsToken = document.documentElement.dataset.token === 'true';
+let needsToken = document.documentElement.dataset.token === 'true';
 let token = stored(storage => storage.getItem(TOKEN)), asking;
 
 /** A browser may forbid storage. Then the token lasts until the page is loaded again. */
@@ -16,6 +17,10 @@ function stored(use) {
 }
 
 export const pause = ms => new Promise(resolve => setTimeout(resolve, ms));
+
+/** The command that asks for a path. */
+export const curl = (path, options = '') =>
+  `curl -s${options}${needsToken ? ' -H "Authorization: Bearer $TOKEN"' : ''} ${quoted(new URL(path, location.origin + location.pathname).href)}`;
 
 function tell(line) {
   if (notice.textContent !== line) notice.textContent = line;
@@ -42,7 +47,7 @@ export async function ask(path, query, signal) {
   for (;;) {
     const parts = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
     if (needsToken && !token) await askForToken();
-    const sent = token, { status, body } = await get(`page/${path}?${parts.join('&')}`, signal);
+    const sent = token, { status, body } = await send(path === 'run' ? 'POST' : 'GET', `page/${path}?${parts.join('&')}`, signal);
     signal.throwIfAborted();
     if (status === 200) {
       tell('');
@@ -56,10 +61,11 @@ export async function ask(path, query, signal) {
   }
 }
 
-async function get(address, signal) {
+async function send(method, address, signal) {
   const slow = setTimeout(() => notice.textContent || tell('Waiting for the router…'), AGAIN);
   try {
     const answer = await fetch(address, {
+      method,
       headers: token ? { Authorization: `Bearer ${token}` } : {},
       signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE)]),
     });
