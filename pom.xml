@@ -27,7 +27,6 @@
     <module>topology</module>
     <module>imports</module>
     <module>wire</module>
-    <module>embedded</module>
     <module>router</module>
     <module>mover</module>
     <module>server</module>
@@ -161,17 +160,6 @@
         <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-wire</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.clockwise</groupId>
-        <artifactId>clockwise-embedded</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.clockwise</groupId>
-        <artifactId>clockwise-embedded</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>dev.clockwise</groupId>

@@ -26,13 +26,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A subscriber gets the same bytes from one real Redis, and through the router from four. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Tag("every-redis")
 class PubSubConformanceTest {
 
     private static final int CASES = 30;
     private static final int COMMANDS = 60;
 
-    /** Redis 6.2 has no sharded channels, and 7.0 reworded two errors that the router gives itself. */
-    private static final Pattern SINCE_7 = Pattern.compile("SSUBSCRIBE|SUNSUBSCRIBE|spublish|CLIENT ID x|NONE x");
+    /** Redis 6.2 has no sharded channels, and 7.0 reworded the errors that the router gives to the other lines. */
+    private static final Pattern SINCE_7 = Pattern.compile("SSUBSCRIBE|SUNSUBSCRIBE|spublish|CLIENT ID x|NONE x|GET none|EXISTS none");
 
     private final List<RedisServer> nodes = new ArrayList<>();
 

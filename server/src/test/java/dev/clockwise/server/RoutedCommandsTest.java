@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients see who send commands to three nodes through the router. */
+@Tag("every-redis")
 class RoutedCommandsTest {
 
     private final List<RedisServer> nodes = new ArrayList<>();

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What subscribers see who listen to three nodes through the router. */
+@Tag("every-redis")
 class RoutedPubSubTest {
 
     private final List<RedisServer> nodes = new ArrayList<>();

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Tag("every-redis")
 class RouterConformanceTest {
 
     private static final int CASES = 12;

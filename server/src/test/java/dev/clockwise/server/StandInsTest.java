@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients see of a router that reroutes, while nodes stop and go on, and what remains at the nodes. */
 @Tag("long")
+@Tag("every-redis")
 class StandInsTest {
 
     private static final String OK = "+OK\r\n";

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Writes values to a buffer in the version of RESP that its reader speaks; what RESP 2 does not know is written as
- * Redis does: a map as an array of keys and values, a set as an array, a truth value as 1 or 0, a double as text. Not
+ * Redis does: a map as an array of keys and values, a push message as an array. Not
  * safe for several threads.
  */
 public final class RespWriter {
@@ -89,16 +89,6 @@ public final class RespWriter {
         return end();
     }
 
-    /** A truth value. */
-    public RespWriter truth(boolean value) {
-        return three ? line('#', value ? "t" : "f") : integer(value ? 1 : 0);
-    }
-
-    /** A floating-point number, spelled as it is given. */
-    public RespWriter decimal(String number) {
-        return three ? line(',', number) : blob(number);
-    }
-
     /** No value, where a string could be. */
     public RespWriter nothing() {
         return three ? line('_', "") : number('$', -1);
@@ -112,11 +102,6 @@ public final class RespWriter {
     /** The head of an array, whose values are to be written next. */
     public RespWriter array(int values) {
         return number('*', values);
-    }
-
-    /** The head of a set, whose values are to be written next. */
-    public RespWriter set(int values) {
-        return number(three ? '~' : '*', values);
     }
 
     /** The head of a map, whose keys and values are to be written next, by turns. */

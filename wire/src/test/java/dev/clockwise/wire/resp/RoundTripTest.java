@@ -53,13 +53,13 @@ class RoundTripTest {
             }
             case 5 -> {
                 boolean value = random.nextBoolean();
-                out.truth(value);
-                yield three ? new Value.Truth(value) : new Value.Number(value ? 1 : 0);
+                literal(out, value ? "#t" : "#f");
+                yield new Value.Truth(value);
             }
             case 6 -> {
                 String number = random.nextInt(-9, 9) + "." + random.nextInt(9) + "e-7";
-                out.decimal(number);
-                yield three ? new Value.Decimal(number) : text(number);
+                literal(out, "," + number);
+                yield new Value.Decimal(number);
             }
             case 7 -> {
                 if (random.nextBoolean()) {
@@ -73,11 +73,16 @@ class RoundTripTest {
         };
     }
 
+    /** Writes a line of a type that the router reads but never writes. */
+    private static void literal(RespWriter out, String line) {
+        out.out().writeCharSequence(line + "\r\n", StandardCharsets.US_ASCII);
+    }
+
     private static Value writeMany(SplittableRandom random, RespWriter out, boolean three, int depth, int kind) {
         int count = random.nextInt(4);
         byte type = '*';
         if (kind == 9) {
-            out.set(count);
+            literal(out, (three ? "~" : "*") + count);
             type = '~';
         } else if (kind == 10) {
             out.map(count);
@@ -199,8 +204,8 @@ class RoundTripTest {
     @Test
     void linesEndOnlyWhereTheyEnd() {
         ByteBuf out = Unpooled.buffer();
-        new RespWriter(out, RespWriter.RESP3).simple("a\r\nb").error("ERR\n\r").decimal("1\n");
-        assertThat(out.toString(StandardCharsets.US_ASCII)).isEqualTo("+a  b\r\n-ERR  \r\n,1 \r\n");
+        new RespWriter(out, RespWriter.RESP3).simple("a\r\nb").error("ERR\n\r");
+        assertThat(out.toString(StandardCharsets.US_ASCII)).isEqualTo("+a  b\r\n-ERR  \r\n");
     }
 
     @Test
