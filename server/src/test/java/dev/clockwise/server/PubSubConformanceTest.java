@@ -110,11 +110,19 @@ class PubSubConformanceTest {
         List<String> lines = new ArrayList<>();
         while (lines.size() < COMMANDS) {
             String line = line(random);
-            if (RedisServer.version().isAtLeast(7, 0) || !SINCE_7.matcher(line).lookingAt()) {
+            if (isComparable(line)) {
                 lines.add(line);
             }
         }
         return lines;
+    }
+
+    private static boolean isComparable(String line) {
+        // This version answers NOSUB to a client without subscriptions. The router answers as Redis does.
+        if (RedisServer.version().toString().equals("Valkey 8.0.1")) {
+            return !line.contains("UNSUBSCRIBE");
+        }
+        return RedisServer.version().isAtLeast(7, 0) || !SINCE_7.matcher(line).lookingAt();
     }
 
     private static String line(SplittableRandom random) {

@@ -58,6 +58,21 @@ class VocabularyTest {
     }
 
     @Test
+    void aNewerNodeMayTakeMoreArgumentsButNoMoreKeys() throws Exception {
+        String told = command("zrank", -3, "readonly", 1, 1)
+                + command("strlen", -2, "readonly", 1, -1)
+                + command("foo.set", 3, "write", 1, 1);
+        try (TaughtNode a = new TaughtNode("*3\r\n" + told);
+                TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
+                Talk client = fleet.talk()) {
+            asks(client, "FOO.SET k value", "+FOO");
+            assertThat(client.ask("ZRANK k member WITHSCORE")).doesNotStartWith("-");
+            assertThat(client.ask("ZRANK k")).startsWith("-ERR wrong number of arguments");
+            assertThat(client.ask("STRLEN k other")).startsWith("-ERR wrong number of arguments");
+        }
+    }
+
+    @Test
     void whereNodesDifferInKeysTheCommandIsRefusedByName() throws Exception {
         try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
                 TaughtNode b = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 2, 2));

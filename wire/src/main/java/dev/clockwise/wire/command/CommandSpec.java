@@ -201,6 +201,14 @@ public final class CommandSpec {
         return stricter;
     }
 
+    /** This command with the options that a newer server has added, such as WITHSCORE of ZRANK. Its keys must be the same. */
+    CommandSpec withOptionsOf(ServerCommand newer) {
+        boolean takesMore = arity() > 0 && newer.arity() == -arity() && !keySpecs.isEmpty();
+        return takesMore && places().equals(new CommandSpec(newer, handling).places())
+                ? new CommandSpec(facts.withArity(newer.arity()), handling)
+                : this;
+    }
+
     private boolean isInConflict() {
         return treatment() == Treatment.REFUSED && note().contains(CONFLICT);
     }

@@ -96,7 +96,7 @@ public final class CommandTable {
 
     /**
      * This table and the commands of a node that it does not know: those whose keys the node tells are sent to the node
-     * of these, the others are refused by name. The commands of Redis 7 stay as they are. Where nodes say differently
+     * of these, the others are refused by name. The commands of Redis 7 only gain options. Where nodes say differently
      * where the keys of a learned command are, it is refused by name from then on; where they differ in how many
      * arguments it has, the fewest that one of them accepts are enough. No more than {@value #MOST_LEARNED} are learned.
      *
@@ -110,6 +110,7 @@ public final class CommandTable {
         Map<String, String> taught = new HashMap<>(teachers);
         for (ServerCommand command : ServerCommand.all(commandReply)) {
             if (!mayLearn(command, node, all, taught)) {
+                all.computeIfPresent(command.name(), (name, spec) -> spec.withOptionsOf(command));
                 continue;
             }
             CommandSpec known = all.get(command.name());
