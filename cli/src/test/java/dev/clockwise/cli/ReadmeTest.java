@@ -100,7 +100,7 @@ class ReadmeTest {
                         .isEqualTo(Optional.of("Ada"));
                 assertThat(((CompletableFuture<?>) values[4]).get(30, TimeUnit.SECONDS))
                         .isEqualTo(new Value.Number(3));
-                assertThat(router.fleet().view().topology()).isEqualTo(source.current());
+                assertThat(router.fleet().table().topology()).isEqualTo(source.current());
             }
         }
     }

@@ -9,22 +9,17 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.fleet.View;
-import dev.clockwise.router.fleet.ViewWatcher;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.Fence;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.wire.resp.RequestReader;
-import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
-import dev.clockwise.wire.resp.ValueParser;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -68,7 +63,7 @@ final class Nodes implements AutoCloseable {
         FleetOptions how = FleetOptions.of(options.apply(NodeOptions.of(MOVER + epoch)));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         try {
-            return new Nodes(Fleet.start(source, loops, how), loops);
+            return new Nodes(Fleet.start(source, loops, RedisProtocol.RESP2, how), loops);
         } catch (RuntimeException e) {
             loops.close();
             throw e;
@@ -91,7 +86,7 @@ final class Nodes implements AutoCloseable {
 
     /** What the router serves now. */
     Placement placement() {
-        return fleet.view().placement();
+        return fleet.table().placement();
     }
 
     boolean reroutes() {
@@ -113,14 +108,14 @@ final class Nodes implements AutoCloseable {
 
     /** Calls {@code coming} before the router serves a placement, and {@code changed} after it has begun to. */
     void watch(Function<Placement, CompletableFuture<?>> coming, Runnable changed) {
-        loop.watch(new ViewWatcher() {
+        loop.watch(new TableWatcher() {
             @Override
-            public void prepare(View next, Runnable ready) {
-                CompletableFuture<?> unused = coming.apply(next.placement()).whenCompleteAsync((any, problem) -> ready.run(), loop());
+            public CompletableFuture<Void> prepare(RoutingTable next) {
+                return coming.apply(next.placement()).exceptionally(problem -> null).thenRunAsync(() -> {}, loop());
             }
 
             @Override
-            public void changed(View now) {
+            public void changed(RoutingTable now) {
                 changed.run();
             }
         });
@@ -148,27 +143,9 @@ final class Nodes implements AutoCloseable {
 
         private CompletableFuture<Value> sendInLoop(byte[][] words) {
             if (connection == null) {
-                connection = loop.exclusive(node, RespWriter.RESP2);
+                connection = loop.exclusive(node, RedisProtocol.RESP2);
             }
-            CompletableFuture<Value> result = new CompletableFuture<>();
-            connection.send(new OwnCall(RequestReader.request(ByteBufAllocator.DEFAULT, words).frame()) {
-                @Override
-                protected void answered(ByteBuf reply) {
-                    Value value = ValueParser.parse(reply);
-                    reply.release();
-                    if (value instanceof Value.Error error) {
-                        result.completeExceptionally(new IllegalStateException(error.text()));
-                    } else {
-                        result.complete(value);
-                    }
-                }
-
-                @Override
-                protected void failed(Failure failure) {
-                    result.completeExceptionally(new IllegalStateException(failure.text()));
-                }
-            });
-            return result;
+            return Ask.send(connection, words);
         }
 
         /** Ask this in the event loop. */

@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Connection implements AutoCloseable {
 
-    private final Conversation conversation;
+    private final ProgramClient client;
 
-    Connection(Conversation conversation) {
-        this.conversation = conversation;
+    Connection(ProgramClient client) {
+        this.client = client;
     }
 
     /** The reply to a command of words in UTF-8; see {@link Router#send(byte[]...)}. */
@@ -23,12 +23,12 @@ public final class Connection implements AutoCloseable {
 
     /** The reply to a command of words; see {@link Router#send(byte[]...)}. */
     public CompletableFuture<Value> send(byte[]... words) {
-        return conversation.ask(Router.words(words));
+        return client.ask(Router.words(words));
     }
 
     /** Ends it, and what it left behind: commands without a reply fail. Does nothing the second time. */
     @Override
     public void close() {
-        conversation.close();
+        client.close();
     }
 }

@@ -1,15 +1,14 @@
 package dev.clockwise.router;
 
 import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.Admission;
-import dev.clockwise.router.redis.Clients;
-import dev.clockwise.router.redis.Commands;
-import dev.clockwise.router.redis.StandIns;
-import dev.clockwise.router.redis.Vocabulary;
+import dev.clockwise.router.redis.RedisCommands;
+import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandSpec;
@@ -52,21 +51,20 @@ import org.jspecify.annotations.Nullable;
 public final class Router implements AutoCloseable {
 
     private final EventLoops loops;
-    private final Fleet fleet;
+    private final RedisRouter router;
     private final FleetLoop loop;
-    private final Commands commands;
-    private final Vocabulary vocabulary;
-    private final Conversation shared;
+    private final RedisCommands commands;
 
-    private Router(TopologySource source, FleetOptions options, Duration standInLife) {
+    private final ProgramClient shared;
+
+    private Router(TopologySource source, FleetOptions options) {
         loops = EventLoops.start("clockwise-client", 1);
         try {
-            StandIns standIns = new StandIns(standInLife);
-            fleet = Fleet.start(source, loops, options, standIns);
-            loop = fleet.loops().get(0);
-            vocabulary = Vocabulary.learning(loop);
-            commands = new Commands(loop, vocabulary, new Clients(), standIns, Admission.OPEN);
-            shared = new Conversation(loop, commands, Limits.DEFAULT);
+            router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
+ loop = router.fleet().loops().get(0);
+ // No bound on memory: the program asked for these replies itself, and all its threads share one session.
+ commands = router.commands(loop, Admission.OPEN, Long.MAX_VALUE);
+            shared = new ProgramClient(loop, commands, Limits.DEFAULT);
         } catch (RuntimeException e) {
             loops.close();
             throw e;
@@ -88,17 +86,17 @@ public final class Router implements AutoCloseable {
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public static Router connect(TopologySource source, FleetOptions options) {
-        return new Router(source, options, StandIns.LIFE);
+        return new Router(source, options);
     }
 
-    /** The router's nodes and views: which topology holds, and how each node serves. */
+    /** The router's nodes and tables: which topology holds, and how each node serves. */
     public Fleet fleet() {
-        return fleet;
+        return router.fleet();
     }
 
     /** A connection of one's own, for commands that leave something behind for the next ones, or wait. */
     public Connection connection() {
-        return new Connection(new Conversation(loop, commands, Limits.DEFAULT));
+        return new Connection(new ProgramClient(loop, commands, Limits.DEFAULT));
     }
 
     /** The reply to a command of words in UTF-8; see {@link #send(byte[]...)}. */
@@ -119,7 +117,7 @@ public final class Router implements AutoCloseable {
 
     /** Why a request cannot be sent over what all callers share; null where it can. */
     private @Nullable String refusal(Request request) {
-        CommandSpec spec = vocabulary.table().find(request);
+        CommandSpec spec = router.knownCommands().find(request);
         return spec != null && (NEEDS_CONNECTION.contains(spec.treatment(request)) || CHANGES.contains(spec.name()))
                 ? "ERR '" + spec.name()
                         + "' is about a connection, and this one is shared: use connection(); nothing was sent"
@@ -287,7 +285,7 @@ public final class Router implements AutoCloseable {
     @Override
     public void close() {
         shared.close();
-        fleet.close();
+        router.close();
         loops.close();
     }
 }

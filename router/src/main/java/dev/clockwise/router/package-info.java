@@ -1,7 +1,30 @@
 /**
- * The router within a program: commands by method calls, each sent to the node that owns its key. Below it are {@code
- * redis}, which tells what a command asks of which nodes, {@code fleet}, which knows the nodes and their topology, and
- * {@code node}, connections to one node.
+ * The router. {@link dev.clockwise.router.Router} is its door for Java programs; module {@code server} puts it on a port.
+ *
+ * <p>Each package knows only those before it: {@code node} (one connection), {@code fleet} (all nodes, the topology),
+ * {@code client} (order of replies), {@code protocol} (RESP towards nodes), {@code route} (who serves a key),
+ * {@code channels} (subscriptions), {@code redis} (commands). The first three know no protocol.
+ *
+ * <p><b>GET user:42</b> stays in one thread, the client's event loop:
+ *
+ * <pre>
+ * client.ClientChannel.channelRead     bytes arrive
+ * client.ClientSession.received        may this client have one more request in flight?
+ * redis.RedisClient.serveNext          the bytes become a request
+ * redis.RedisCommands.serve            checks it, and reserves its place among the replies: a PendingReply
+ * route.Planner.onlyOwner              the key gets its node
+ * node.NodeConnection.send             the same bytes leave as a RelayedCall, on the connection that all share
+ *
+ * node.NodeLink.channelRead            the reply arrives
+ * node.NodeConnection.Events.received  it belongs to the oldest call, which completes the PendingReply
+ * client.ClientSession.completed       it leaves through ClientChannel.reply, after all earlier replies
+ * </pre>
+ *
+ * <p><b>MGET over three nodes</b> differs in the middle. {@code Planner.plan} cuts it into three parts, and
+ * {@code RedisCommands.send} sends them. {@code client.JoinedReply} waits for all three replies, and
+ * {@code redis.ReplyJoins} puts the values into the order of the keys.
+ *
+ * <p><b>A topology change</b> is one method: {@code fleet.Fleet.change}.
  */
 @NullMarked
 package dev.clockwise.router;

@@ -3,8 +3,15 @@ package dev.clockwise.router;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import dev.clockwise.Placement;
+import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.testkit.ModuleArchitecture;
+import dev.clockwise.wire.command.CommandKind;
+import io.netty.bootstrap.Bootstrap;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 /** The rules of construction of the router. */
@@ -16,7 +23,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise.router.node",
                         "dev.clockwise.router.fleet",
-                        "dev.clockwise.router.redis",
+                        "dev.clockwise.router.client","dev.clockwise.router.protocol","dev.clockwise.router.route","dev.clockwise.router.channels","dev.clockwise.router.redis",
                         "dev.clockwise.router"),
                 List.of(
                         "dev.clockwise",
@@ -35,19 +42,27 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.util",
                         "java.util.concurrent..",
                         "java.util.function",
-                        "java.util.regex",
+                        "java.util.random", "java.util.regex",
                         "java.util.stream",
                         "javax.net.ssl",
                         "org.jspecify.annotations",
                         "org.slf4j"));
     }
 
-    @Test
-    void whatClientsSayIsReadAboveTheFleet() {
-        noClasses()
-                .that(resideInAnyPackage("dev.clockwise.router.fleet"))
-                .should()
-                .dependOnClassesThat(resideInAnyPackage("dev.clockwise.wire.command"))
-                .check(classes);
-    }
+@Test
+void nodesFleetAndClientsKnowNoProtocol() {
+noClasses().that(resideInAnyPackage("..router.node", "..router.fleet", "..router.client")).should()
+.dependOnClassesThat(resideInAnyPackage("..wire.resp", "..wire.command").and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind.class))).and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind[].class)))).check(classes);
+}
+
+@Test
+void onlyRouteGivesAKeyItsNode() {
+noClasses().that().resideOutsideOfPackage("..router.route").should().accessTargetWhere(DescribedPredicate.describe("an owner is asked for",
+access -> access.getTargetOwner().isEquivalentTo(Placement.class) && access.getName().startsWith("owner"))).check(classes);
+}
+
+@Test
+void timeChanceAndConnectionsComeThroughTheEnvironment() {
+noClasses().that().doNotBelongToAnyOf(EventLoops.class).should().callMethod(System.class, "nanoTime").orShould().dependOnClassesThat().belongToAnyOf(ThreadLocalRandom.class, Bootstrap.class).check(classes);
+}
 }

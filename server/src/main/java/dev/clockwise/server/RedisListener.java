@@ -3,11 +3,11 @@ package dev.clockwise.server;
 import dev.clockwise.mover.Nameplates;
 import dev.clockwise.mover.OldValueWatch;
 import dev.clockwise.mover.OldValues;
+import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
-import dev.clockwise.router.redis.Clients;
-import dev.clockwise.router.redis.RedisSession;
-import dev.clockwise.router.redis.StandIns;
+import dev.clockwise.router.redis.RedisClient;
+import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.front.Front;
 import dev.clockwise.server.front.Refusals;
 import dev.clockwise.server.front.TlsFiles;
@@ -38,29 +38,28 @@ public final class RedisListener implements AutoCloseable {
 
     private final Threads threads;
     private final boolean ownsThreads;
-    private final Fleet fleet;
     private final OldValueWatch oldValues;
     private final Nameplates nameplates;
+    private final RedisRouter router;
     private final String cluster;
     private final int mostClients;
-    private final Clients clients = new Clients();
     private final Front front;
     private final Channel channel;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
 
     private RedisListener(
-            Threads threads, boolean ownsThreads, Fleet fleet, StandIns standIns, RedisListenerOptions options)
+            Threads threads, boolean ownsThreads, RedisRouter router, RedisListenerOptions options)
             throws IOException {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
-        this.fleet = fleet;
-        oldValues = OldValueWatch.of(fleet);
-        nameplates = new Nameplates(fleet, options.standInLife());
+        oldValues = OldValueWatch.of(router.fleet());
+        nameplates = new Nameplates(router.fleet(), options.standInLife());
+        this.router = router;
         cluster = options.cluster();
         mostClients = options.front().limits().clients();
         front = new Front(
-                fleet, standIns, clients, options.front(), threads.background().passwords());
+                router, options.front(), threads.background().passwords());
         ServerBootstrap bootstrap = new ServerBootstrap();
         threads.loops().keepAlive(bootstrap);
         ChannelFuture bound = bootstrap
@@ -107,13 +106,12 @@ public final class RedisListener implements AutoCloseable {
 
     private static RedisListener start(
             Threads threads, boolean owns, TopologySource source, RedisListenerOptions options) throws IOException {
-        StandIns standIns = new StandIns(options.standInLife());
-        Fleet fleet = Fleet.start(source, threads.loops(), options.fleet(), standIns);
+        RedisRouter router = new RedisRouter(source, threads.loops(), options.fleet(), options.standInLife());
         try {
             FleetLog.warnOfReplicas("cluster " + options.cluster(), source.current());
-            return new RedisListener(threads, owns, fleet, standIns, options);
+            return new RedisListener(threads, owns, router, options);
         } catch (IOException | RuntimeException e) {
-            fleet.close();
+            router.close();
             throw e;
         }
     }
@@ -134,8 +132,10 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /** The router behind it. */
-    public Fleet fleet() {
-        return fleet;
+    public RedisRouter router() { return router; }
+
+/** Its nodes. */
+public Fleet fleet() { return router.fleet();
     }
 
     /** From now on each node shows what is served there, so that an audit may remove stray keys. Call it once. */
@@ -149,8 +149,8 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /** Its clients. */
-    public Clients clients() {
-        return clients;
+    public Clients<RedisClient> clients() {
+        return router.clients();
     }
 
     /** Whether it accepts no more clients. */
@@ -169,7 +169,7 @@ public final class RedisListener implements AutoCloseable {
      */
     public void drain(Duration patience) {
         leave();
-        threads.await(patience, clients.all()::isEmpty);
+        threads.await(patience, clients().all()::isEmpty);
         close();
     }
 
@@ -178,7 +178,7 @@ public final class RedisListener implements AutoCloseable {
         draining = true;
         LOG.info("cluster {} takes no more clients; those that are there get their replies", cluster);
         await(channel.close());
-        clients.all().forEach(RedisSession::drain);
+        clients().all().forEach(RedisClient::drain);
     }
 
     /** Closes at once: clients without a reply get none. Does nothing the second time, or after {@link #drain}. */
@@ -189,7 +189,7 @@ public final class RedisListener implements AutoCloseable {
         }
         await(channel.close());
         nameplates.close();
-        fleet.close();
+        router.close();
         if (ownsThreads) {
             threads.close();
         }

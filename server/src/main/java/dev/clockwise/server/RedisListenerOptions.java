@@ -1,7 +1,7 @@
 package dev.clockwise.server;
 
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.redis.StandIns;
 import dev.clockwise.server.front.FrontOptions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public record RedisListenerOptions(
 
     /** A listener of the cluster {@code redis}, for whoever comes. */
     public RedisListenerOptions(InetSocketAddress address, int threads, FleetOptions fleet) {
-        this("redis", address, threads, fleet, StandIns.LIFE, FrontOptions.OPEN);
+        this("redis", address, threads, fleet, FailurePolicy.STAND_IN_LIFE, FrontOptions.OPEN);
     }
 
     /** These with another life of what is written at stand-ins. */

@@ -2,9 +2,9 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.NodeStanding;
+import dev.clockwise.router.node.ConnectionStatus;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -54,8 +54,8 @@ class BackPressureTest {
     private static int waiting(TestFleet fleet) throws Exception {
         int waiting = 0;
         for (FleetLoop loop : fleet.listener().fleet().loops()) {
-            List<NodeStanding> standings = loop.loop().submit(loop::standings).get();
-            waiting += standings.stream().mapToInt(NodeStanding::waiting).sum();
+            List<ConnectionStatus> standings = loop.loop().submit(loop::connectionStatuses).get();
+            waiting += standings.stream().mapToInt(ConnectionStatus::waiting).sum();
         }
         return waiting;
     }

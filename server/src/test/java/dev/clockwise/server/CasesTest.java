@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Topology;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +66,7 @@ class CasesTest {
     private String keyOf(String node) {
         for (int i = 0; ; i++) {
             String key = "k" + i;
-            if (fleet.listener().fleet().view().placement().owner(key).id().equals(node)) {
+            if (fleet.listener().fleet().table().placement().owner(key).id().equals(node)) {
                 return key;
             }
         }

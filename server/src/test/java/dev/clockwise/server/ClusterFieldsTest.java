@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -55,7 +55,7 @@ class ClusterFieldsTest {
 
     private static String keyOf(TestFleet site, String node) {
         for (int i = 0; ; i++) {
-            Node owner = site.listener().fleet().view().placement().owner("k" + i);
+            Node owner = site.listener().fleet().table().placement().owner("k" + i);
             if (owner.id().equals(node)) {
                 return "k" + i;
             }

@@ -3,13 +3,13 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -199,7 +199,7 @@ class FaultsTest {
 
     private String keyOf(String node) {
         for (int i = 0; ; i++) {
-            if (fleet.listener().fleet().view().placement().owner("k" + i).id().equals(node)) {
+            if (fleet.listener().fleet().table().placement().owner("k" + i).id().equals(node)) {
                 return "k" + i;
             }
         }

@@ -61,7 +61,7 @@ class GatheringTest {
     }
 
     private static boolean isOfFirst(TestFleet fleet, String key) {
-        return fleet.listener().fleet().view().placement().owner(key).id().equals("a");
+        return fleet.listener().fleet().table().placement().owner(key).id().equals("a");
     }
 
     private static List<String> keys(int count) {

@@ -17,7 +17,7 @@ record LoadRules(Fleet fleet, Set<String> faulty, boolean forgetful) {
     }
 
     private String owner(String key) {
-        return fleet.view().placement().owner(key).id();
+        return fleet.table().placement().owner(key).id();
     }
 
     /** Whether an acknowledged change of a key may be gone. */

@@ -5,18 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
-import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.node.Fence;
+import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.testkit.RedisServer;
-import java.nio.charset.StandardCharsets;
+import dev.clockwise.testkit.Talk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,45 +198,14 @@ class NodesTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 Talk client = fleet.talk()) {
             fleet.change(fleet.topology().plus(TestFleet.node('b', silent.port())));
-            assertThat(fleet.listener().fleet().view().topology().nodes()).hasSize(2);
+            assertThat(fleet.listener().fleet().table().topology().nodes()).hasSize(2);
             assertThat(client.ask("PING")).isEqualTo("+PONG\r\n");
         }
     }
 
-    @Test
-    void whatIsInFlightIsKnownByNodeAndPosition() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
-                Talk blocked = fleet.talk();
-                Talk client = fleet.talk()) {
-            Fleet nodes = fleet.listener().fleet();
-            Node node = nodes.view().topology().nodes().get(0);
-            byte[] key = "list".getBytes(StandardCharsets.UTF_8);
-            long position = nodes.view().placement().keyHash().positionAsLong(key, 0, key.length);
-            LongPredicate here = at -> at == position;
-            assertThat(inFlight(nodes, node, here)).isZero();
-            blocked.send(Talk.request(Talk.words("GET list")));
-            assertThat(blocked.read()).isNotEmpty();
-            assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(inFlight(nodes, node, here)).isZero();
-        }
-        try (ScriptedNode node = new ScriptedNode(NodesTest::answer);
-                TestFleet fleet = TestFleet.of(folder, List.of(node.port()), Duration.ofSeconds(30));
-                Talk client = fleet.talk()) {
-            Fleet nodes = fleet.listener().fleet();
-            Node member = nodes.view().topology().nodes().get(0);
-            byte[] key = "lost".getBytes(StandardCharsets.UTF_8);
-            long position = nodes.view().placement().keyHash().positionAsLong(key, 0, key.length);
-            client.send(Talk.request(Talk.words("SET lost 1")));
-            await().untilAsserted(() ->
-                    assertThat(inFlight(nodes, member, at -> at == position)).isOne());
-            assertThat(inFlight(nodes, member, at -> at == position + 1)).isZero();
-        }
-    }
 
-    private static int inFlight(Fleet fleet, Node node, LongPredicate positions) {
-        return fleet.inFlight(node, positions).toCompletableFuture().join();
-    }
+
+
 
     @Test
     void aNameIsResolved() throws Exception {

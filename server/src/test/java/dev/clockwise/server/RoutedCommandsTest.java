@@ -54,7 +54,7 @@ class RoutedCommandsTest {
     }
 
     private String owner(String key) {
-        return fleet.listener().fleet().view().placement().owner(key).id();
+        return fleet.listener().fleet().table().placement().owner(key).id();
     }
 
     /** A key that a node owns. */

@@ -56,7 +56,7 @@ class RoutedPubSubTest {
     /** A channel that belongs to a node. */
     private String channelOf(String node) {
         for (int i = 0; ; i++) {
-            if (fleet.listener().fleet().view().placement().owner("c" + i).id().equals(node)) {
+            if (fleet.listener().fleet().table().placement().owner("c" + i).id().equals(node)) {
                 return "c" + i;
             }
         }
@@ -251,7 +251,7 @@ class RoutedPubSubTest {
         assertThat(came).containsExactlyInAnyOrderElementsOf(sent);
         List<String> moved = new ArrayList<>();
         for (int i = 0; i < channels; i++) {
-            if (fleet.listener().fleet().view().placement().owner("c" + i).id().equals("d")) {
+            if (fleet.listener().fleet().table().placement().owner("c" + i).id().equals("d")) {
                 moved.add("c" + i);
             }
         }

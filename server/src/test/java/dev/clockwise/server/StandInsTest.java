@@ -2,11 +2,11 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ class StandInsTest {
 
     private String key() {
         for (int i = 0; ; i++) {
-            if (fleet.listener().fleet().view().placement().owner("k" + i).id().equals("a")) {
+            if (fleet.listener().fleet().table().placement().owner("k" + i).id().equals("a")) {
                 return "k" + i;
             }
         }
@@ -139,9 +139,9 @@ class StandInsTest {
     void whatNeedsAConnectionOfItsOwnIsNotRerouted() throws Exception {
         String key = key();
         stopOwner();
-        assertThat(client.ask("BLPOP " + key + " 1")).startsWith("-NODEDOWN node \"a\" is down, and 'blpop' is not");
+        assertThat(client.ask("BLPOP " + key + " 1")).startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
         assertThat(client.ask("MULTI")).isEqualTo(OK);
-        assertThat(client.ask("SET " + key + " 1")).startsWith("-NODEDOWN node \"a\" is down, and 'set' is not");
+        assertThat(client.ask("SET " + key + " 1")).startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
         assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
     }
 
@@ -215,9 +215,7 @@ class StandInsTest {
 
     private String standIn(String key) {
         return fleet.listener()
-                .fleet()
-                .view()
-                .standIn(key.getBytes(StandardCharsets.US_ASCII), 0, key.length())
+                .router().server(fleet.listener().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
                 .id();
     }
 

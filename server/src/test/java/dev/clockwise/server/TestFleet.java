@@ -1,30 +1,22 @@
 package dev.clockwise.server;
 
 import static java.util.Objects.requireNonNull;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import dev.clockwise.server.admin.Served;
-import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Admin;
-import dev.clockwise.server.front.Refusal;
-import dev.clockwise.server.document.ServerDocument;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.JsonNode;
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
-import java.net.http.HttpClient;
-import java.net.URI;
+
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.server.front.Refusal;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileTopologySource;
@@ -32,16 +24,25 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The router of a test, with its file of topology and its admin. It starts from options or from a server's document. It
@@ -241,7 +242,7 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
     }
 
     String owner(String key) {
-        return listener.fleet().view().placement().owner(key).id();
+        return listener.fleet().table().placement().owner(key).id();
     }
 
     /** Two keys of different nodes. */

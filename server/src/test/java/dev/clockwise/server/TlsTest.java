@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.redis.StandIns;
-import dev.clockwise.router.redis.Together;
+import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.FrontOptions;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.file.FileTopologySource;
 import java.io.ByteArrayInputStream;
@@ -171,9 +171,9 @@ class TlsTest {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 1,
                                 FleetOptions.of(NodeOptions.of("test")),
-                                StandIns.LIFE,
+                                FailurePolicy.STAND_IN_LIFE,
                                 new FrontOptions(
-                                        ClientLimits.DEFAULT, List.of(), List.of(), tls, Together.SAME_TAG)))) {
+                                        ClientLimits.DEFAULT, List.of(), List.of(), tls, MultiKeyRule.SAME_TAG)))) {
             int port = listener.address().getPort();
             Files.copy(FILES.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
             tls.refresh();

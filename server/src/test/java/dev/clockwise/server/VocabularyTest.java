@@ -27,7 +27,7 @@ class VocabularyTest {
     }
 
     private static String owner(TestFleet fleet, String key) {
-        return fleet.listener().fleet().view().placement().owner(key).id();
+        return fleet.listener().fleet().table().placement().owner(key).id();
     }
 
     private static String keyOf(TestFleet fleet, String node) {

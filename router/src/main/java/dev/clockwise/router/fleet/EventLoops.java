@@ -1,13 +1,18 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.NodeAddress;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -15,26 +20,36 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.resolver.AddressResolverGroup;
+import io.netty.resolver.dns.DnsAddressResolverGroup;
+import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 
 /**
- * Event loops, each with a thread, and the kinds of channels that belong to them: epoll where the system has it, else
- * Java's own selectors. Safe for any thread.
+ * The real {@link Environment}: a thread for each event loop, the system's clock, and TCP. It uses epoll where the
+ * system has it. Safe for any thread.
  */
-public final class EventLoops implements AutoCloseable {
+public final class EventLoops implements Environment, AutoCloseable {
+    /** Names are resolved anew at a connect when what is known of them is older, in seconds. */
+    private static final int NAMES_SECONDS = 1;
+
+    private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private static final int PATIENCE_SECONDS = 5;
     private static final int SILENT_SECONDS = 300;
@@ -42,10 +57,12 @@ public final class EventLoops implements AutoCloseable {
 
     private final EventLoopGroup group;
     private final boolean epoll;
+ private final AddressResolverGroup<InetSocketAddress> names;
 
     private EventLoops(EventLoopGroup group, boolean epoll) {
         this.group = group;
         this.epoll = epoll;
+ this.names = new DnsAddressResolverGroup(new DnsNameResolverBuilder().datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class).ttl(0, NAMES_SECONDS).negativeTtl(0));
     }
 
     /**
@@ -65,8 +82,8 @@ public final class EventLoops implements AutoCloseable {
         return group;
     }
 
-    /** The loops. */
-    public List<EventLoop> all() {
+    @Override
+    public List<EventLoop> loops() {
         List<EventLoop> all = new ArrayList<>();
         for (EventExecutor executor : group) {
             all.add((EventLoop) executor);
@@ -74,9 +91,19 @@ public final class EventLoops implements AutoCloseable {
         return all;
     }
 
-    /** Channels to nodes. */
-    public Class<? extends Channel> channels() {
-        return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+    @Override
+    public RandomGenerator random() {
+        return ThreadLocalRandom.current();
+    }
+
+    @Override
+    public ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler) {
+        return new Bootstrap().group(loop).channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class).resolver(names)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+                .handler(handler)
+                .connect(InetSocketAddress.createUnresolved(address.host(), address.port()));
     }
 
     /** A channel that accepts clients at an address: of IPv4 only by IPv4, also where that is 0.0.0.0. */
@@ -101,14 +128,11 @@ public final class EventLoops implements AutoCloseable {
         }
     }
 
-    /** Channels of packets, for names that are resolved. */
-    Class<? extends DatagramChannel> datagrams() {
-        return epoll ? EpollDatagramChannel.class : NioDatagramChannel.class;
-    }
+
 
     /** Ends them, with all channels that they have, and waits for it. */
     @Override
-    public void close() {
+    public void close() { names.close();
         Future<?> unused =
                 group.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }

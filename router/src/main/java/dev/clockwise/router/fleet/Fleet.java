@@ -2,70 +2,59 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeProtocol;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
-import io.netty.resolver.AddressResolverGroup;
-import io.netty.resolver.dns.DnsAddressResolverGroup;
-import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.util.concurrent.Future;
-import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongPredicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of the topology that a source tells, connected to from each event loop: what a router sends commands to. A
- * change of the topology is one volatile write, and commands in flight end by the view with which they began. Safe for any
- * thread.
+ * The nodes that a router sends commands to. It follows a topology source: {@code change} shows all steps of a change.
+ * Commands in flight end by the table with which they began. Safe for any thread.
  */
 public final class Fleet implements AutoCloseable {
 
-    /** Names are resolved anew at a connect when what is known of them is older, in seconds. */
-    private static final int NAMES_SECONDS = 1;
+
 
     private final FleetOptions options;
     private final Map<EventLoop, FleetLoop> loops = new LinkedHashMap<>();
-    private final AddressResolverGroup<InetSocketAddress> names;
-    private final Members members;
-    private final Checking checking;
+
+    private final FleetState state;
+    private final HealthChecks checks;
     private final Subscription subscription;
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** The latest topology that the source told, whether it has arrived or not. */
-    private @Nullable Topology told;
+    /** The highest epoch that was accepted. Its table may not be published yet. */
+    private long accepted;
 
     /** Why what the source has is not what holds, where it was refused. */
     private volatile @Nullable String refusal;
 
-    private Fleet(TopologySource source, EventLoops eventLoops, FleetOptions options, Readmission readmission) {
+    private Fleet(TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options, Readmission readmission) {
         this.options = options;
         Topology first = source.current();
         first.nodes().forEach(NodeAddress::of);
-        names = new DnsAddressResolverGroup(new DnsNameResolverBuilder()
-                .datagramChannelType(eventLoops.datagrams())
-                .ttl(0, NAMES_SECONDS)
-                .negativeTtl(0));
-        members = new Members(
+        
+        state = new FleetState(
                 first,
                 options,
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)));
-        Bootstrap bootstrap = new Bootstrap().channel(eventLoops.channels()).resolver(names);
-        List<EventLoop> all = eventLoops.all();
-        for (EventLoop loop : all) {
-            loops.put(loop, new FleetLoop(loop, bootstrap, options.nodes(), members, loops.isEmpty(), all.size()));
+        for (EventLoop loop : environment.loops()) {
+ loops.put(loop, new FleetLoop(environment, loop, protocol, options.nodes(), state, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
-        checking = new Checking(loops.values().iterator().next(), members, options.checks());
-        told = first;
+        checks = new HealthChecks(loops.values().iterator().next(), state, options.checks());
+        accepted = first.epoch();
         subscription = source.watch(new Updates());
     }
 
@@ -74,8 +63,8 @@ public final class Fleet implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a node of the topology has no address
      */
-    public static Fleet start(TopologySource source, EventLoops loops, FleetOptions options) {
-        return new Fleet(source, loops, options, Readmission.AT_ONCE);
+    public static Fleet start(TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options) {
+        return new Fleet(source, environment, protocol, options, Readmission.AT_ONCE);
     }
 
     /**
@@ -83,15 +72,15 @@ public final class Fleet implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a node of the topology has no address
      */
-    public static Fleet start(TopologySource source, EventLoops loops, FleetOptions options, Readmission readmission) {
-        return new Fleet(source, loops, options, readmission);
+    public static Fleet start(TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options, Readmission readmission) {
+        return new Fleet(source, environment, protocol, options, readmission);
     }
 
     private void returned(Node node, @Nullable Throwable problem) {
         if (problem == null) {
-            members.tell(node, health -> health.returned(true, "what was written elsewhere meanwhile is forgotten"));
+            state.tell(node, health -> health.returned(true, "what was written elsewhere meanwhile is forgotten"));
         } else {
-            members.tell(node, health -> health.returned(false, "it could not be made ready: " + problem.getMessage()));
+            state.tell(node, health -> health.returned(false, "it could not be made ready: " + problem.getMessage()));
         }
     }
 
@@ -101,7 +90,7 @@ public final class Fleet implements AutoCloseable {
         @Override
         public void onTopology(Topology topology) {
             refusal = null;
-            adopt(topology);
+            change(topology);
         }
 
         @Override
@@ -115,39 +104,37 @@ public final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Lets a topology that the source told arrive, if none that is later did; one that is on its way is left behind. */
-    private void adopt(Topology topology) {
-        View next;
-        synchronized (this) {
-            Topology before = view().topology();
-            if (told == null || topology.epoch() <= told.epoch()) {
-                return;
-            }
-            try {
-                topology.nodes().forEach(NodeAddress::of);
-                next = View.of(view().placement().changedTo(topology));
-            } catch (IllegalArgumentException e) {
-                String problem = String.valueOf(e.getMessage());
-                refusal = problem;
-                options.events().forEach(events -> events.onRefusal(topology, before, problem));
-                return;
-            }
-            told = topology;
+    /** A topology change, from its beginning to its end. */
+    private synchronized void change(Topology topology) {
+        if (topology.epoch() <= accepted) {
+            return;
         }
-        Arrival.begin(next, loops.values(), () -> arrived(next));
+        // 1. Build the next table. If that fails, the present one stays.
+        RoutingTable next;
+        try {
+            topology.nodes().forEach(NodeAddress::of);
+            next = RoutingTable.of(table().placement().changedTo(topology));
+        } catch (IllegalArgumentException e) {
+            String problem = String.valueOf(e.getMessage());
+            refusal = problem;
+            options.events().forEach(events -> events.onRefusal(topology, table().topology(), problem));
+            return;
+        }
+        accepted = topology.epoch();
+        // 2. Each loop connects to the new nodes, for a second at most. Commands still go by the present table.
+        CompletableFuture<?> unused = inEachLoop(loop -> loop.prepare(next)).whenComplete((done, problem) -> {
+            // 3. Publish the table, unless a newer one was faster. New commands go by it.
+            state.publish(next);
+            // 4. Each loop leaves the old nodes and tells its watchers. They move blocked clients and subscriptions.
+            loops.values().forEach(loop -> loop.loop().execute(loop::catchUp));
+        });
     }
 
-    @SuppressWarnings("ReferenceEquality") // whether it is still the last that was told
-    private synchronized void arrived(View next) {
-        if (next.topology() == told) {
-            members.adopt(next);
-            loops.values().forEach(loop -> loop.loop().execute(loop::view));
-        }
-    }
+
 
     /** What is known now. */
-    public View view() {
-        return members.view();
+    public RoutingTable table() {
+        return state.table();
     }
 
     /** Why what the source has now was refused, so that an earlier topology holds; null where it was not. */
@@ -157,7 +144,7 @@ public final class Fleet implements AutoCloseable {
 
     /** How each node serves, in the order of their ids. */
     public List<NodeStatus> statuses() {
-        return members.statuses();
+        return state.statuses();
     }
 
     /** How the nodes are reached. */
@@ -179,18 +166,11 @@ public final class Fleet implements AutoCloseable {
         return List.copyOf(loops.values());
     }
 
-    /**
-     * How many calls to a node have no reply yet that may touch a key at one of these positions. Each event loop counts
-     * its own, so that the predicate is called in all of them. Where keys have no positions of 64 bits, and for calls
-     * without keys, all count. O(calls).
-     */
-    public CompletionStage<Integer> inFlight(Node node, LongPredicate positions) {
-        CompletableFuture<Integer> sum = CompletableFuture.completedFuture(0);
-        for (FleetLoop loop : loops.values()) {
-            sum = sum.thenCombine(
-                    CompletableFuture.supplyAsync(() -> loop.inFlight(node, positions), loop.loop()), Integer::sum);
-        }
-        return sum;
+    /** Begins some work in each event loop. The result is done when it is done in all. */
+    public CompletableFuture<Void> inEachLoop(Function<FleetLoop, CompletableFuture<Void>> work) {
+        return Stages.all(loops.values().stream()
+                .map(loop -> CompletableFuture.completedFuture(loop).thenComposeAsync(work, loop.loop()))
+                .toList());
     }
 
     /** Closes all connections to nodes: commands without a reply get none. Does nothing the second time. */
@@ -200,10 +180,10 @@ public final class Fleet implements AutoCloseable {
             return;
         }
         subscription.close();
-        checking.close();
+        checks.close();
         for (FleetLoop loop : loops.values()) {
-            Future<?> unused = loop.loop().submit(loop::close).awaitUninterruptibly();
+            if (loop.loop().inEventLoop()) { loop.close(); } else { Future<?> unused = loop.loop().submit(loop::close).awaitUninterruptibly(); }
         }
-        names.close();
+        
     }
 }

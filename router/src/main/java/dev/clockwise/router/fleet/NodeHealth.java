@@ -78,7 +78,10 @@ final class NodeHealth {
         }
     }
 
-    /** A check was answered well. */
+    /** The node runs a script. It is alive, but this does not bring back a node that is down. */
+ void busy() { succeeded(0); }
+
+/** A check was answered well. */
     void checked() {
         succeeded(1);
     }

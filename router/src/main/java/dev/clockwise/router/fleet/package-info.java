@@ -1,6 +1,10 @@
 /**
- * The nodes of a topology, as a router knows and reaches them: which topology holds, how each node serves, and the
- * connections of each event loop to them. Knows no protocol but what it takes to connect and to check.
+ * All nodes of a topology, in any protocol. Begin at {@code Fleet.change}. {@code FleetState} holds the present
+ * {@code RoutingTable} and the health of each node, which {@code HealthChecks} feed. A {@code FleetLoop} holds the
+ * connections of one event loop.
+ *
+ * <p>A {@code TableWatcher} hears of each table. {@code redis.RedisCommands} then moves blocked clients and cancels
+ * transactions, {@code channels.SubscriptionHub} moves subscriptions, and {@code redis.LearnedCommands} asks new nodes.
  */
 @NullMarked
 package dev.clockwise.router.fleet;

@@ -2,7 +2,6 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.command.CommandKind;
 import io.netty.buffer.ByteBuf;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ public abstract class Call {
     }
 
     /** This, counted as a call of a kind; one without a kind is not counted. */
-    public final Call of(CommandKind kindOfCommand) {
+    public final Call countedAs(CommandKind kindOfCommand) {
         kind = kindOfCommand;
         return this;
     }
@@ -62,13 +61,7 @@ public abstract class Call {
         return false;
     }
 
-    /**
-     * Whether it may change or read a key at one of these positions: it does as long as nobody knows better. Positions
-     * are those of keys in the placement by which it was planned.
-     */
-    protected boolean touches(LongPredicate positions) {
-        return true;
-    }
+
 
     /** The bytes to write, of which the caller lets go. */
     final ByteBuf bytes() {
@@ -113,10 +106,10 @@ public abstract class Call {
     }
 
     /** The reply, which was read at this moment, in nanoseconds. */
-    final void answer(ByteBuf reply, long nanoTime) {
+    final void answer(ByteBuf reply, boolean error, long nanoTime) {
         end();
         if (meter != null && kind != null) {
-            boolean error = reply.getByte(reply.readerIndex()) == '-';
+            
             meter.answered(kind, error, reply.readableBytes());
             if (!mayTakeLong()) {
                 meter.took(nanoTime - begun);

@@ -1,44 +1,37 @@
 package dev.clockwise.router.node;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
-import java.net.InetSocketAddress;
 
 /** Opens channels to nodes within one event loop. Used in that loop. */
 public final class Dialer {
 
-    private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(512 << 10, 1 << 20);
+
 
     private final EventLoop loop;
     private final LoopFlush flush;
-    private final Bootstrap bootstrap;
+    private final Environment environment;
     private final NodeOptions options;
     private final NodeMeters meters = new NodeMeters();
 
-    /**
-     * A dialer of an event loop.
-     *
-     * @param channels makes channels of the loop's kind, and resolves names without making the loop wait
-     */
-    public Dialer(EventLoop loop, LoopFlush flush, Bootstrap channels, NodeOptions options) {
+    /** A dialer for one of the environment's loops. */
+    public Dialer(Environment environment, EventLoop loop, LoopFlush flush, NodeOptions options) {
+        this.environment = environment;
         this.loop = loop;
         this.flush = flush;
         this.options = options;
-        this.bootstrap = channels.clone(loop)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
-                        options.connectTimeout().toMillis());
+    }
+
+    /** How long to wait before the next connect, after so many failures in a row. */
+    long backoffNanos(int failures) {
+        return options.backoffNanos(failures, environment.random());
     }
 
     EventLoop loop() {
@@ -55,18 +48,15 @@ public final class Dialer {
     }
 
     /** Begins to connect to an address, whose name is resolved now; the listener hears how it goes on. */
-    NodeLink dial(NodeAddress address, NodeLink.Listener listener) {
-        NodeLink link = new NodeLink(listener, flush, options.limits());
-        ChannelFuture connecting = bootstrap
-                .clone()
-                .handler(address.tls() ? new Secured(address, link) : link)
-                .connect(InetSocketAddress.createUnresolved(address.host(), address.port()));
+    void dial(NodeAddress address, NodeProtocol protocol, NodeLink.Listener listener) {
+        NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), loop.ticker());
+        ChannelFuture connecting = environment.connect(loop, address, options.connectTimeout(), address.tls() ? new Secured(address, link) : link);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 link.lose(NodeLink.words(done.cause()));
             }
         });
-        return link;
+        
     }
 
     /** Puts TLS before a link, which begins when the node has proved who it is. */

@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+
 /**
  * Why a call has no answer.
  *
@@ -12,6 +13,8 @@ public record Failure(Kind kind, String text) {
     public enum Kind {
         /** It was never sent, because the node cannot be reached. */
         DOWN("NODEDOWN"),
+        /** It was never sent, because the node runs a script. */
+        BUSY("BUSY"),
         /** It was never sent, because too many calls wait. */
         OVERLOADED("OVERLOADED"),
         /** Its bytes may have left, so that nobody knows whether it was carried out. It is never sent again. */
@@ -33,4 +36,13 @@ public record Failure(Kind kind, String text) {
     public String error() {
         return kind.code() + " " + text;
     }
+
+    private static final int MOST_SHOWN = 200;
+
+    /** What a node said, for people, on one line, and not too long. */
+    public static String shown(String text) {
+        String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
+        return line.length() > MOST_SHOWN ? line.substring(0, MOST_SHOWN) + "…" : line;
+    }
+
 }

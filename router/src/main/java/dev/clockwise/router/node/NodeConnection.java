@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeConnection {
 
     private static final String SILENT = "did not reply in time";
+ private static final String BUSY = "it is busy running a script";
 
     /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
     private static final int STUCK = 3;
@@ -30,22 +32,13 @@ public final class NodeConnection {
     /** So many bytes may wait for the connection before no more calls should. */
     private static final long MUCH_WAITING = 1 << 20;
 
-    private static final NodeObserver UNOBSERVED = new NodeObserver() {
-        @Override
-        public void connected(Node node) {}
 
-        @Override
-        public void broke(Node node, String why) {}
-
-        @Override
-        public void refused(Node node, String why) {}
-    };
 
     /** Where the connection is on its way. */
     private enum State {
         /** Not connected, and free to connect. */
         IDLE,
-        /** On the way to the node, or introducing itself. */
+        /** On the way to the node, or greeting it. */
         CONNECTING,
         /** Calls are sent as they come. */
         READY,
@@ -57,32 +50,37 @@ public final class NodeConnection {
 
     private final Node node;
     private final NodeAddress address;
-    private final Wording wording;
+    private final NodeErrors errors;
     private final NodeMeter meter;
-    private final int version;
+    private final NodeProtocol protocol;
     private final Dialer dialer;
     private final NodeOptions options;
     private final EventLoop loop;
-    private final Introduction introduction;
+    private final LongSupplier topology;
     private final NodeObserver observer;
     /** Whether it ends when it breaks, because what the node remembers of it is lost. */
     private final boolean once;
-    /** The connection that ends at the node what this one left unanswered. */
-    private final NodeConnection heir;
+    /** Ends a channel at the node that broke with calls unanswered. */
+    private final Consumer<ConnectionId> killer;
 
-    private final Calls calls;
+    private final PendingCalls calls;
     private final List<Runnable> onWritable = new ArrayList<>();
     private final List<Runnable> onSettled = new ArrayList<>();
-    private final Predecessors predecessors = new Predecessors();
+    private final BrokenConnections broken = new BrokenConnections();
 
     private final Events events = new Events();
 
     private State state = State.IDLE;
     private @Nullable PushListener pushes;
     private @Nullable NodeLink link;
-    private @Nullable Identity identity;
-    /** Whether the node was not to be had when it was tried last. */
+    private @Nullable ConnectionId identity;
+    /** Whether the last connect failed, so that calls fail at once. */
     private boolean down;
+
+    /** Whether it failed because the node runs a script. */
+    private boolean busy;
+
+    private @Nullable Future<?> reconnect;
 
     private int failures;
     private String cause = "not connected yet";
@@ -90,45 +88,54 @@ public final class NodeConnection {
 
     private NodeConnection(
             Node node,
-            int version,
+            NodeProtocol protocol,
             Dialer dialer,
             LongSupplier topology,
             NodeObserver observer,
-            @Nullable NodeConnection heir) {
+            @Nullable Consumer<ConnectionId> killer) {
         this.node = node;
         this.address = NodeAddress.of(node);
-        this.wording = new Wording(node, address);
+        this.errors = new NodeErrors(node, address);
         this.meter = dialer.meters().of(node.id());
-        this.version = version;
+        this.protocol = protocol;
         this.dialer = dialer;
         this.options = dialer.options();
         this.loop = dialer.loop();
-        this.calls = new Calls(loop, new Late());
-        this.introduction = new Introduction(address, version, options.name(), topology);
+        this.calls = new PendingCalls(loop, new Late());
+        this.topology = topology;
         this.observer = observer;
-        this.once = heir != null;
-        this.heir = heir == null ? this : heir;
+        this.once = killer != null;
+        this.killer = killer == null ? this::kill : killer;
     }
 
     /**
      * A connection for many clients, which is not there yet.
      *
-     * @param version the version of RESP that its replies have
      * @param topology the version of the topology that the router serves by
      * @param observer hears whether the node can be reached
      */
     public static NodeConnection shared(
-            Node node, int version, Dialer dialer, LongSupplier topology, NodeObserver observer) {
-        return new NodeConnection(node, version, dialer, topology, observer, null);
+            Node node, NodeProtocol protocol, Dialer dialer, LongSupplier topology, NodeObserver observer) {
+        return new NodeConnection(node, protocol, dialer, topology, observer, null);
     }
 
     /**
-     * A connection for one client, which ends when it breaks, because the node remembers something of it.
+     * A connection for one user. It ends when it breaks, because the node forgets its state.
      *
-     * @param heir another connection to the node, which ends there what this one leaves unanswered
+     * @param killer ends it at the node, if it breaks with calls unanswered
      */
-    public static NodeConnection exclusive(int version, Dialer dialer, LongSupplier topology, NodeConnection heir) {
-        return new NodeConnection(heir.node, version, dialer, topology, UNOBSERVED, heir);
+    public static NodeConnection exclusive(Node node, NodeProtocol protocol, Dialer dialer, LongSupplier topology, Consumer<ConnectionId> killer) {
+        return new NodeConnection(node, protocol, dialer, topology, new NodeObserver() {}, killer);
+    }
+
+    /** The protocol that it was opened with. */
+    public NodeProtocol protocol() {
+        return protocol;
+    }
+
+    /** How the node knows it; null while it is not connected, or if the node does not tell. */
+    public @Nullable ConnectionId id() {
+        return identity;
     }
 
     /** From now on somebody hears what the node sends that is no reply; before, that was passed over. */
@@ -162,9 +169,9 @@ public final class NodeConnection {
     }
 
     /** How it stands now. */
-    public NodeStanding standing() {
-        return new NodeStanding(
-                node.id(), version, state.name().toLowerCase(Locale.ROOT), cause, calls.waiting(), calls.unanswered());
+    public ConnectionStatus status() {
+        return new ConnectionStatus(
+                node.id(), protocol.version(), state.name().toLowerCase(Locale.ROOT), cause, calls.waiting(), calls.unanswered());
     }
 
     /** Connects, if it is not connected or about to be. */
@@ -174,23 +181,21 @@ public final class NodeConnection {
         }
     }
 
-    /**
-     * Connects, and runs something when it is connected, or the node was not to be had: after the time for a connect
-     * twice over at most.
-     */
-    public void connect(Runnable settled) {
-        connect();
-        if (state == State.CONNECTING) {
-            onSettled.add(settled);
-        } else {
-            settled.run();
+    /** Connects now, even if the next try is not due yet. The result is done when this try has succeeded or failed. */
+    public CompletableFuture<Void> connectNow() {
+        if (state == State.IDLE || state == State.DOWN) {
+            open();
         }
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        if (state == State.CONNECTING) {
+            onSettled.add(() -> settled.complete(null));
+        } else {
+            settled.complete(null);
+        }
+        return settled;
     }
 
-    /** How many calls without a reply, sent or not, may touch a key at one of these positions. O(calls). */
-    public int pending(LongPredicate positions) {
-        return calls.count(positions);
-    }
+
 
     /**
      * Whether more calls should wait until {@link #whenWritable} says so, for the node does not take what was sent, or much
@@ -210,25 +215,33 @@ public final class NodeConnection {
 
     /** Sends a call, or lets it wait for the connection, or lets it fail where the node is down. */
     public void send(Call call) {
-        long now = System.nanoTime();
+        long now = loop.ticker().nanoTime();
         call.begin(meter, now);
         call.deadline(now + options.replyTimeout().toNanos());
         if (closing || down) {
-            call.fail(wording.down(cause));
+            call.fail(notSent());
         } else if (state == State.READY && link != null) {
             calls.sent(call);
             link.write(call.bytes());
         } else if (calls.waiting() >= options.waiting()) {
-            call.fail(wording.overloaded(calls.waiting()));
+            call.fail(errors.overloaded(calls.waiting()));
         } else {
             calls.wait(call);
             connect();
         }
     }
 
+    private Failure notSent() {
+        return busy ? errors.busy() : errors.down(cause);
+    }
+
     private void open() {
+        if (reconnect != null) {
+            reconnect.cancel(false);
+            reconnect = null;
+        }
         state = State.CONNECTING;
-        NodeLink unused = dialer.dial(address, events);
+        dialer.dial(address, protocol, events);
     }
 
     /** What happens to the channel to the node. */
@@ -242,9 +255,9 @@ public final class NodeConnection {
             }
             link = opened;
             identity = null;
-            List<Identity> over = predecessors.all();
-            long deadline = System.nanoTime() + options.connectTimeout().toNanos();
-            for (Call call : introduction.calls(over, new Introduced(opened, over))) {
+            List<ConnectionId> over = broken.all();
+            long deadline = loop.ticker().nanoTime() + options.connectTimeout().toNanos();
+            for (Call call : protocol.greet( new Greeted(opened, over))) {
                 call.deadline(deadline);
                 calls.sent(call);
                 opened.write(call.bytes());
@@ -255,19 +268,15 @@ public final class NodeConnection {
         @Override
         public void received(NodeLink from, ByteBuf reply) {
             Call call = calls.nextSent();
-            if (call != null && call.isOver()) {
-                reply.release();
-                return;
-            }
             if (call == null) {
                 reply.release();
                 from.lose("it sent a reply that nobody asked for");
-                return;
+            } else if (call.isOver()) {
+                reply.release();
+            } else {
+                call.answer(reply, protocol.isError(reply), from.readAt());
             }
-            call.answer(reply, from.readAt());
-            if (closing && pending() == 0) {
-                end();
-            }
+            endIfDone();
         }
 
         @Override
@@ -285,32 +294,47 @@ public final class NodeConnection {
         }
 
         @Override
-        public void lost(NodeLink broken, String why) {
-            NodeConnection.this.lost(broken, why);
+        public void lost(NodeLink gone, String why) {
+            NodeConnection.this.lost(gone, why);
         }
     }
 
-    /** What the node says to the introduction on one channel. */
-    private final class Introduced implements Introduction.Listener {
+    /** What the node says to the greeting on one channel. */
+    private final class Greeted implements NodeProtocol.Greeting {
         private final NodeLink opened;
-        private final List<Identity> over;
+        private final List<ConnectionId> over;
 
-        Introduced(NodeLink opened, List<Identity> over) {
+        Greeted(NodeLink opened, List<ConnectionId> over) {
             this.opened = opened;
             this.over = over;
         }
 
         @Override
-        public void identified(Identity known) {
+public NodeAddress address() { return address; }
+
+@Override
+public String name() { return options.name(); }
+
+@Override
+public long topologyVersion() { return topology.getAsLong(); }
+
+@Override
+public List<ConnectionId> broken() { return over; }
+
+@Override
+public void busy() { opened.lose(BUSY); }
+
+@Override
+public void identified(ConnectionId known) {
             if (opened == link) {
                 identity = known;
             }
         }
 
         @Override
-        public void introduced() {
+        public void accepted() {
             if (opened == link && state == State.CONNECTING) {
-                predecessors.ended(over);
+                broken.ended(over);
                 serve(opened);
             }
         }
@@ -323,16 +347,16 @@ public final class NodeConnection {
 
     private void serve(NodeLink opened) {
         state = State.READY;
-        down = false;
+        down = false; busy = false;
         failures = 0;
         observer.connected(node);
-        for (Identity left = predecessors.next(); left != null; left = predecessors.next()) {
-            send(Introduction.end(left));
+        for (ConnectionId left = broken.next(); left != null; left = broken.next()) {
+            send(protocol.kill(left));
         }
         while (calls.waiting() > 0 && opened == link) {
             Call call = Objects.requireNonNull(calls.nextWaiting());
             if (call.isAbandoned()) {
-                call.fail(wording.down(cause));
+                call.fail(notSent());
             } else {
                 calls.sent(call);
                 opened.write(call.bytes());
@@ -344,23 +368,22 @@ public final class NodeConnection {
     }
 
     /** The channel broke, or was not to be had. */
-    private void lost(NodeLink broken, String why) {
+    private void lost(NodeLink gone, String why) {
         closing |= once;
-        if (link == broken) {
+        if (link == gone) {
             link = null;
         }
         boolean served = state == State.READY;
-        Identity unsure = served && calls.unanswered() > 0 ? identity : null;
+        ConnectionId unsure = served && calls.unanswered() > 0 ? identity : null;
         identity = null;
         state = closing ? State.CLOSED : served ? State.IDLE : State.DOWN;
         down = state == State.DOWN;
-        cause = why;
+        cause = why; busy = why.equals(BUSY);
         if (unsure != null) {
-            heir.end(unsure);
+            killer.accept(unsure);
         }
         if (!closing) {
-            failures++;
-            if (served) {
+            failures = busy ? 1 : failures + 1; if (busy) { observer.busy(node); } else if (served) {
                 observer.broke(node, why);
             } else {
                 observer.refused(node, why);
@@ -380,47 +403,53 @@ public final class NodeConnection {
         }
     }
 
-    /** Ends at the node what is still on its way on a channel that broke: now, or before this connection serves. */
-    private void end(Identity broken) {
+    /** Ends a broken channel at the node, so that its late bytes do nothing: now, or before this connection serves. */
+    public void kill(ConnectionId id) {
         if (state == State.READY) {
-            send(Introduction.end(broken));
-            return;
+            send(protocol.kill(id));
+        } else {
+            broken.add(id);
         }
-        predecessors.add(broken);
+    }
+
+    private void endIfDone() {
+        if (closing && state != State.CLOSED && pending() == 0) {
+            end();
+        }
     }
 
     /** Decides about all calls after the channel broke: while the node served until now, it gets a second chance. */
     private void settle(boolean served) {
-        Failure unanswered = wording.unknown("was lost (" + cause + ") before it replied");
+        Failure unanswered = errors.unknown("was lost (" + cause + ") before it replied");
         if (served && !closing) {
             calls.keep(call -> call.fail(unanswered));
         } else {
-            calls.drop(call -> call.fail(unanswered), call -> call.fail(wording.down(cause)));
+            calls.drop(call -> call.fail(unanswered), call -> call.fail(notSent()));
         }
     }
 
     private void reconnectLater() {
-        Future<?> unused = loop.schedule(
+        reconnect = loop.schedule(
                 () -> {
                     if (state == State.DOWN) {
                         open();
                     }
                 },
-                options.backoffNanos(failures),
+                dialer.backoffNanos(failures),
                 TimeUnit.NANOSECONDS);
     }
 
     /** What becomes of calls whose time is over. */
-    private final class Late implements Calls.Listener {
+    private final class Late implements PendingCalls.Listener {
 
         @Override
         public void notSentInTime(Call call) {
-            call.fail(call.isSent() ? wording.unknown(SILENT) : wording.unreached());
+            call.fail(call.isSent() ? errors.unknown(SILENT) : errors.unreached()); endIfDone();
         }
 
         @Override
         public void notAnsweredInTime(Call call) {
-            call.fail(wording.unknown(SILENT));
+            call.fail(errors.unknown(SILENT));
         }
 
         @Override
@@ -457,7 +486,7 @@ public final class NodeConnection {
             return;
         }
         closing = true;
-        if (pending() == 0 || state != State.READY) {
+        if (pending() == 0 || (!once && state != State.READY)) {
             end();
         }
     }
@@ -482,6 +511,6 @@ public final class NodeConnection {
 
     @Override
     public String toString() {
-        return wording + ", " + state;
+        return errors + ", " + state;
     }
 }

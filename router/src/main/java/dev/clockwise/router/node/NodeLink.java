@@ -2,13 +2,13 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
-import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Ticker;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,12 +41,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         void lost(NodeLink link, String why);
     }
 
-    private static final int MOST_SHOWN = 200;
+
     private static final String REFUSED = "Connection refused";
 
     private final Listener listener;
     private final LoopFlush flush;
-    private final ReplyReader reader;
+    private final NodeProtocol.Replies reader;
+    private final Ticker clock;
     private final int mostBytes;
     private @Nullable Channel channel;
     private @Nullable Outgoing outgoing;
@@ -54,12 +55,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private boolean over;
     private long readAt;
 
-    NodeLink(Listener listener, LoopFlush flush, Limits limits) {
+    NodeLink(Listener listener, LoopFlush flush, NodeProtocol protocol, Limits limits, Ticker clock) {
         this.listener = listener;
         this.flush = flush;
-        this.reader = new ReplyReader(limits);
+        this.reader = protocol.replies(limits);
+ this.clock = clock;
         this.mostBytes = limits.frameBytes();
-        this.readAt = System.nanoTime();
+        this.readAt = clock.nanoTime();
     }
 
     /** Writes bytes, which this owns from now on. */
@@ -125,10 +127,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        readAt = System.nanoTime();
+        readAt = clock.nanoTime();
         unread = Pieces.join(context.alloc(), unread, (ByteBuf) message, mostBytes);
         try {
-            for (ByteBuf frame = reader.read(unread); frame != null; frame = reader.read(unread)) {
+            for (ByteBuf frame = reader.next(unread); frame != null; frame = reader.next(unread)) {
                 if (over) {
                     frame.release();
                 } else if (reader.isPush()) {
@@ -175,12 +177,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         String message = cause == null ? "closed" : String.valueOf(cause.getMessage());
         // The system's own words, which each kind of channel puts others around.
         String first = message.contains(REFUSED) ? REFUSED : message;
-        return shown(first);
+        return Failure.shown(first);
     }
 
-    /** What a node said, for people, on one line, and not too long. */
-    static String shown(String text) {
-        String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
-        return line.length() > MOST_SHOWN ? line.substring(0, MOST_SHOWN) + "…" : line;
-    }
+
 }

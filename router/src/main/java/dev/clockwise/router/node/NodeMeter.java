@@ -18,7 +18,7 @@ public final class NodeMeter {
         ERROR,
         /** It was never sent, because the node could not be reached. */
         DOWN,
-        /** It was never sent, because too many calls waited. */
+        /** It was never sent, because too many calls waited or the node was busy. */
         OVERLOADED,
         /** Its bytes may have left, and there is no reply. */
         UNKNOWN;
@@ -26,7 +26,7 @@ public final class NodeMeter {
         private static Outcome of(Failure.Kind kind) {
             return switch (kind) {
                 case DOWN -> DOWN;
-                case OVERLOADED -> OVERLOADED;
+                case OVERLOADED, BUSY -> OVERLOADED;
                 case UNKNOWN -> UNKNOWN;
             };
         }

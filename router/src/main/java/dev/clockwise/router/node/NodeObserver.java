@@ -2,15 +2,18 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
 
-/** Hears how nodes can be reached. Called in event loops, safe for any thread. */
+/** Hears what happens to a connection. Called in the connection's event loop. */
 public interface NodeObserver {
 
-    /** A connection to the node is there, and takes calls. */
-    void connected(Node node);
+    /** It is connected, and takes calls. */
+    default void connected(Node node) {}
 
-    /** A connection to the node, which had served, broke for this reason. */
-    void broke(Node node, String why);
+    /** The node answers, but runs a script. */
+    default void busy(Node node) {}
 
-    /** A connection to the node was not to be had, for this reason. */
-    void refused(Node node, String why);
+    /** It had served, and broke for this reason. */
+    default void broke(Node node, String why) {}
+
+    /** It could not be opened, for this reason. */
+    default void refused(Node node, String why) {}
 }

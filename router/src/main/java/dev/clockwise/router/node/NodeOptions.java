@@ -6,7 +6,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -88,9 +88,9 @@ public record NodeOptions(
     }
 
     /** How long to wait after so many failures in a row before the next connect, in nanoseconds. */
-    long backoffNanos(int failures) {
+    long backoffNanos(int failures, RandomGenerator random) {
         int doublings = Math.min(failures - 1, MOST_DOUBLINGS);
         long wait = Math.min(longestBackoff.toNanos(), firstBackoff.toNanos() << doublings);
-        return wait - ThreadLocalRandom.current().nextLong(wait / 2 + 1);
+        return wait - random.nextLong(wait / 2 + 1);
     }
 }

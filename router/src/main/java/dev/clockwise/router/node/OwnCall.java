@@ -1,22 +1,31 @@
 package dev.clockwise.router.node;
 
 import io.netty.buffer.ByteBuf;
-import java.util.function.LongPredicate;
+import java.util.function.Consumer;
 
-/** A call of the router's own, which touches no key of a client and is sent once. Used in one event loop. */
-public abstract class OwnCall extends Call {
+/** A call that the router makes for itself. It is sent at most once. Used in one event loop. */
+public final class OwnCall extends Call {
+    private final Consumer<ByteBuf> onReply;
+    private final Consumer<Failure> onFailure;
 
-    /**
-     * A call.
-     *
-     * @param frame its bytes, which it owns
-     */
-    protected OwnCall(ByteBuf frame) {
+    /** A call that owns its frame. The reply is valid only while {@code onReply} runs. */
+    public OwnCall(ByteBuf frame, Consumer<ByteBuf> onReply, Consumer<Failure> onFailure) {
         super(frame, false);
+        this.onReply = onReply;
+        this.onFailure = onFailure;
     }
 
     @Override
-    protected final boolean touches(LongPredicate positions) {
-        return false;
+    protected void answered(ByteBuf reply) {
+        try {
+            onReply.accept(reply);
+        } finally {
+            reply.release();
+        }
+    }
+
+    @Override
+    protected void failed(Failure failure) {
+        onFailure.accept(failure);
     }
 }

@@ -1,4 +1,10 @@
-/** Connections to nodes: calls that leave in order and are answered in order, whatever they say. */
+/**
+ * One connection to one node, in any protocol. Begin at {@code NodeConnection}: each {@code Call} leaves in order and
+ * gets the next reply. {@code PendingCalls} keeps their order and deadlines. {@code NodeLink} is one channel; the
+ * {@code Dialer} opens a new one after a break.
+ *
+ * <p>Two interfaces keep the outside away: {@code NodeProtocol} (what is said) and {@code Environment} (time and network).
+ */
 @NullMarked
 package dev.clockwise.router.node;
 

@@ -38,7 +38,7 @@ final class InfoText {
      *
      * @param down how many others could not be asked
      */
-    static ByteBuf merged(ByteBuf[] replies, int down, RedisSession session) {
+    static ByteBuf merged(ByteBuf[] replies, int down, RedisClient client) {
         Map<String, String> facts = new LinkedHashMap<>();
         for (ByteBuf reply : replies) {
             if (!(ValueParser.parse(reply) instanceof Value.Text text)) {
@@ -60,7 +60,7 @@ final class InfoText {
                 + "\r\nclockwise_nodes_down:" + down + "\r\n");
         facts.forEach((name, value) ->
                 all.append(name.startsWith("#") ? "\r\n" + name + "\r\n" : name + ":" + value + "\r\n"));
-        return session.writing(out -> out.text(all.toString()));
+        return client.writing(out -> out.text(all.toString()));
     }
 
     private static String together(String name, String before, String more) {

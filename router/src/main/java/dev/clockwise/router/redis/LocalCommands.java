@@ -1,5 +1,8 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.client.Clients;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -13,47 +16,47 @@ final class LocalCommands {
     /** What a client gets whose name is none. */
     static final String NO_NAME = "ERR Client names cannot contain spaces, newlines or special characters.";
 
-    private final Clients clients;
+    private final Clients<RedisClient> clients;
     private final Login login;
 
-    LocalCommands(Clients clients, Login login) {
+    LocalCommands(Clients<RedisClient> clients, Login login) {
         this.clients = clients;
         this.login = login;
     }
 
-    void serve(RedisSession session, CommandSpec spec, Request request, Slot slot) {
+    void serve(RedisClient client, CommandSpec spec, Request request, PendingReply pending) {
         switch (spec.name()) {
-            case "hello" -> login.hello(session, request, slot);
-            case "select" -> select(request, slot);
-            case "auth" -> login.auth(session, request, slot);
-            case "client|setname" -> setName(session, request, slot);
-            case "reset" -> reset(session, slot);
+            case "hello" -> login.hello(client, request, pending);
+            case "select" -> { requireDatabaseZero(request); pending.complete(client.writing(out -> out.simple("OK"))); }
+            case "auth" -> login.auth(client, request, pending);
+            case "client|setname" -> setName(client, request, pending);
+            case "reset" -> reset(client, pending);
             case "quit" -> {
-                slot.complete(session.writing(out -> out.simple("OK")));
-                session.end();
+                pending.complete(client.writing(out -> out.simple("OK")));
+                client.end();
             }
-            default -> slot.complete(session.writing(out -> answer(session, spec, request, out)));
+            default -> pending.complete(client.writing(out -> answer(client, spec, request, out)));
         }
     }
 
-    private void answer(RedisSession session, CommandSpec spec, Request request, RespWriter out) {
+    private void answer(RedisClient client, CommandSpec spec, Request request, RespWriter out) {
         switch (spec.name()) {
-            case "ping" -> ping(session, request, out);
+            case "ping" -> ping(client, request, out);
             case "echo" -> out.blob(request.argument(1));
             case "time" -> time(out);
-            case "client|id" -> out.integer(session.id());
+            case "client|id" -> out.integer(client.id());
             case "client|getname" -> {
-                if (session.name().isEmpty()) {
+                if (client.name().isEmpty()) {
                     out.nothing();
                 } else {
-                    out.blob(session.name());
+                    out.blob(client.name());
                 }
             }
             case "client|setinfo" -> out.simple("OK");
-            case "client|info" -> out.text(line(session));
+            case "client|info" -> out.text(line(client));
             case "client|list" -> {
                 StringBuilder lines = new StringBuilder();
-                clients.all().forEach(client -> lines.append(line(client)));
+                clients.all().forEach(each -> lines.append(line(each)));
                 out.text(lines.toString());
             }
             default -> out.error("ERR command '" + spec.name() + "' is refused: the router has no answer of its own");
@@ -65,20 +68,19 @@ final class LocalCommands {
         return spec.name().equals("reset") || spec.name().equals("quit");
     }
 
-    private static void reset(RedisSession session, Slot slot) {
-        session.transaction().reset();
-        Leaving leaving = new Leaving(slot);
-        session.subscriptions().leaveAll(leaving);
-        session.version(RespWriter.RESP2);
-        session.name("");
-        session.loggedIn(false);
-        leaving.reply(session.writing(out -> out.simple("RESET")));
+    private static void reset(RedisClient client, PendingReply pending) {
+        client.transaction().reset();
+        
+        client.version(RespWriter.RESP2);
+        client.name("");
+        client.loggedIn(false);
+        client.subscriptions().leaveAll(() -> pending.complete(client.writing(out -> out.simple("RESET"))));
     }
 
-    private static void ping(RedisSession session, Request request, RespWriter out) {
+    private static void ping(RedisClient client, Request request, RespWriter out) {
         if (request.arguments() > 2) {
             out.error("ERR wrong number of arguments for 'ping' command");
-        } else if (session.subscriptions().isConfined()) {
+        } else if (client.subscriptions().isConfined()) {
             out.array(2).blob("pong");
             out.blob(request.arguments() == 2 ? request.argument(1) : Unpooled.EMPTY_BUFFER);
         } else if (request.arguments() == 2) {
@@ -93,17 +95,15 @@ final class LocalCommands {
         out.array(2).blob(Long.toString(micros / 1_000_000)).blob(Long.toString(micros % 1_000_000));
     }
 
-    private static String line(RedisSession client) {
+    private static String line(RedisClient client) {
         return "id=" + client.id() + " addr=" + client.sink().remoteAddress() + " laddr="
                 + client.sink().localAddress() + " name=" + client.name() + " resp=" + client.version()
                 + " in-flight=" + client.inFlight() + "\n";
     }
 
-    private static void select(Request request, Slot slot) {
-        if (request.is(1, "0")) {
-            slot.complete(slot.session().writing(out -> out.simple("OK")));
-        } else {
-            slot.error("ERR SELECT is allowed for database 0 only: the router's nodes have one keyspace");
+    static void requireDatabaseZero(Request select) {
+        if (!select.is(1, "0")) {
+            throw new RefusedException("ERR SELECT is allowed for database 0 only: the router's nodes have one keyspace");
         }
     }
 
@@ -112,13 +112,13 @@ final class LocalCommands {
         return name.chars().allMatch(c -> c > ' ' && c < 127);
     }
 
-    private static void setName(RedisSession session, Request request, Slot slot) {
+    private static void setName(RedisClient client, Request request, PendingReply pending) {
         String name = request.argument(2).toString(StandardCharsets.UTF_8);
         if (!isName(name)) {
-            slot.error(NO_NAME);
+            pending.error(NO_NAME);
         } else {
-            session.name(name);
-            slot.complete(session.writing(out -> out.simple("OK")));
+            client.name(name);
+            pending.complete(client.writing(out -> out.simple("OK")));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -31,32 +32,32 @@ final class Login {
         };
     }
 
-    void auth(RedisSession session, Request request, Slot slot) {
+    void auth(RedisClient client, Request request, PendingReply pending) {
         if (request.arguments() > 3) {
-            slot.error("ERR syntax error");
+            pending.error("ERR syntax error");
         } else if (request.arguments() == 2 && !users.areRequired()) {
-            slot.error("ERR AUTH <password> called without any password configured for the default user."
+            pending.error("ERR AUTH <password> called without any password configured for the default user."
                     + " Are you sure your configuration is correct?");
         } else {
             boolean named = request.arguments() == 3;
             String user = named ? text(request, 1) : DEFAULT;
             check(
-                    session,
-                    slot,
+                    client,
+                    pending,
                     user,
                     password(request, named ? 2 : 1),
-                    () -> slot.complete(session.writing(out -> out.simple("OK"))));
+                    () -> pending.complete(client.writing(out -> out.simple("OK"))));
         }
     }
 
-    void hello(RedisSession session, Request request, Slot slot) {
-        int version = session.version();
-        String name = session.name();
+    void hello(RedisClient client, Request request, PendingReply pending) {
+        int version = client.version();
+        String name = client.name();
         String user = null;
         byte[] password = {};
         if (request.arguments() > 1) {
             if (!request.is(1, "2") && !request.is(1, "3")) {
-                slot.error(
+                pending.error(
                         text(request, 1).matches("-?[0-9]{1,18}")
                                 ? "NOPROTO unsupported protocol version"
                                 : "ERR Protocol version is not an integer or out of range");
@@ -71,89 +72,89 @@ final class Login {
             } else if (request.is(i, "setname") && i + 1 < request.arguments()) {
                 name = text(request, ++i);
                 if (!LocalCommands.isName(name)) {
-                    slot.error(LocalCommands.NO_NAME);
+                    pending.error(LocalCommands.NO_NAME);
                     return;
                 }
             } else {
-                slot.error("ERR Syntax error in HELLO option '" + text(request, i) + "'");
+                pending.error("ERR Syntax error in HELLO option '" + text(request, i) + "'");
                 return;
             }
         }
-        meet(session, slot, new Hello(version, name), user, password);
+        meet(client, pending, new Hello(version, name), user, password);
     }
 
     private record Hello(int version, String name) {}
 
-    private void meet(RedisSession session, Slot slot, Hello hello, @Nullable String user, byte[] password) {
+    private void meet(RedisClient client, PendingReply pending, Hello hello, @Nullable String user, byte[] password) {
         if (user != null) {
-            check(session, slot, user, password, () -> welcome(session, slot, hello));
-        } else if (!session.isLoggedIn()) {
-            slot.error(
+            check(client, pending, user, password, () -> welcome(client, pending, hello));
+        } else if (!client.isLoggedIn()) {
+            pending.error(
                     "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
                             + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
                             + " version at the same time");
         } else {
-            welcome(session, slot, hello);
+            welcome(client, pending, hello);
         }
     }
 
     /** Checks a password, elsewhere where that takes long: no request behind it is served meanwhile. */
-    private void check(RedisSession session, Slot slot, String user, byte[] password, Runnable right) {
+    private void check(RedisClient client, PendingReply pending, String user, byte[] password, Runnable right) {
         if (!users.areRequired()) { // as the user "default" of a Redis without passwords
             if (user.equals(DEFAULT)) {
                 right.run();
             } else {
-                slot.error(WRONG);
+                pending.error(WRONG);
             }
             return;
         }
-        EventLoop loop = session.loop().loop();
-        users.check(user, password, session.sink().remoteAddress(), verdict -> {
+        EventLoop loop = client.loop().loop();
+        users.check(user, password, client.sink().remoteAddress(), verdict -> {
             if (loop.inEventLoop()) {
-                decided(session, slot, verdict, right);
+                decided(client, pending, verdict, right);
             } else {
-                loop.execute(() -> decided(session, slot, verdict, right));
+                loop.execute(() -> decided(client, pending, verdict, right));
             }
         });
-        session.alone(slot);
+        client.awaitReplies();
     }
 
-    private static void decided(RedisSession session, Slot slot, Users.Verdict verdict, Runnable right) {
-        if (session.isClosed()) {
+    private static void decided(RedisClient client, PendingReply pending, Users.Verdict verdict, Runnable right) {
+        if (client.isClosed()) {
             return;
         }
         switch (verdict) {
             case RIGHT -> {
-                session.loggedIn(true);
+                client.loggedIn(true);
                 right.run();
             }
-            case WRONG -> slot.error(WRONG);
+            case WRONG -> pending.error(WRONG);
             case TOO_OFTEN -> {
-                slot.error("ERR too many wrong passwords came from this address: wait a minute");
-                session.end();
+                pending.error("ERR too many wrong passwords came from this address: wait a minute");
+                client.end();
             }
             case BUSY -> {
-                slot.error("ERR too many clients log in at the same time: try again");
-                session.end();
+                pending.error("ERR too many clients log in at the same time: try again");
+                client.end();
             }
         }
     }
 
-    private static void welcome(RedisSession session, Slot slot, Hello hello) {
-        if (session.version() != hello.version) {
-            session.transaction().speak(hello.version);
+    private static void welcome(RedisClient client, PendingReply pending, Hello hello) {
+        if (client.version() != hello.version) {
+            client.transaction().speak(hello.version);
         }
-        session.version(hello.version);
-        session.name(hello.name);
-        slot.complete(session.writing(out -> out.map(7)
+        client.version(hello.version);
+        client.name(hello.name);
+        pending.complete(client.writing(out -> out.map(7)
                 .blob("server")
                 .blob("redis")
                 .blob("version")
                 .blob("7.0.0")
                 .blob("proto")
-                .integer(session.version())
+                .integer(client.version())
                 .blob("id")
-                .integer(session.id())
+                .integer(client.id())
                 .blob("mode")
                 .blob("standalone")
                 .blob("role")

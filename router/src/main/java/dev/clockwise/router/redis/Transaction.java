@@ -1,318 +1,305 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fleet.View;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.KeyPositions;
-import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
-import dev.clockwise.wire.resp.RequestReader;
+import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's transaction: at the node of the first key that it names, on a connection of its own. Commands before that key
- * wait here. If the connection breaks, so does the transaction: nothing of it is done unless EXEC had left.
+ * A client's WATCH, MULTI and EXEC. They run at the node of the first key, on a borrowed connection. Commands before that
+ * key wait here. If the connection breaks or a key moves before EXEC has left, nothing is done. Used in one event loop.
  */
 final class Transaction {
-
     /** So many bytes of commands wait here at most. */
     private static final int MOST_EARLY = 1 << 20;
 
-    private final RedisSession session;
-    private final ExclusiveConnection exclusive;
+    /** About what remembering a key costs beside its bytes. */
+    private static final int KEY_OVERHEAD = 24;
+
+    private final RedisClient client;
+    private final Planner planner;
+
+    /** Commands that came before the first key. */
+    private final List<byte[]> early = new ArrayList<>();
+
+    /** All keys that were watched or named, to see whether one moves. */
+    private List<byte[]> keys = new ArrayList<>();
+
+    private long bytes;
+
+    /** The connection to the node, from the first key on. */
+    private @Nullable NodeConnection pinned;
 
     /** Between MULTI and EXEC. */
     private boolean open;
 
-    /** A command was refused, so that EXEC will be. */
+    private boolean watching;
+
+/** HELLO has changed the protocol of the connection, so nobody else can use it. */
+private boolean switched;
+
+    /** A command was refused, so EXEC will be refused too. */
     private boolean spoiled;
 
-    /** The error of a command between MULTI and EXEC that did not reach the node: those behind it get it too. */
+    /** A key has gone to another node. Nothing more is sent, and EXEC does nothing. */
+    private boolean moved;
+
+    /** The error of a command that did not reach the node. Those behind it get it too. */
     private String lost = "";
 
-    /** The node, and the connection to it, once a key was named; null before. */
-    private @Nullable NodeConnection pinned;
-
-    /** Commands that were queued here. */
-    private final List<ByteBuf> early = new ArrayList<>();
-
-    private int earlyBytes;
-
-    Transaction(RedisSession session) {
-        this.session = session;
-        this.exclusive = new ExclusiveConnection(session);
+    Transaction(RedisClient client, Planner planner) {
+        this.client = client;
+        this.planner = planner;
     }
 
     boolean isOpen() {
         return open;
     }
 
-    /** A command was refused: what is open cannot be executed. */
+    /** About how many bytes it holds. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** A command was refused, so an open transaction cannot be executed. */
     void spoil() {
         spoiled |= open;
     }
 
-    /** Serves a request that is of the transaction; whether its frame was passed on. */
-    boolean serve(View view, KeyNodes keyNodes, CommandSpec spec, Request request, Slot slot) {
-        return switch (spec.name()) {
-            case "multi" -> multi(request, slot);
-            case "exec" -> exec(request, slot);
-            case "discard" -> discard(request, slot);
-            case "watch" -> watch(view, keyNodes, spec, request, slot);
-            case "unwatch" -> open ? queue(view, keyNodes, spec, request, slot) : unwatch(request, slot);
-            default -> queue(view, keyNodes, spec, request, slot);
-        };
-    }
-
-    private boolean multi(Request request, Slot slot) {
-        if (open) {
-            slot.error("ERR MULTI calls can not be nested");
-            return false;
-        }
-        open = true;
-        spoiled = false;
-        lost = "";
-        ok(slot);
-        if (pinned == null) {
-            return false;
-        }
-        pinned.send(new Unanswered(pinned, request.frame()).of(CommandKind.KEYLESS));
-        return true;
-    }
-
-    private boolean watch(View view, KeyNodes keyNodes, CommandSpec spec, Request request, Slot slot) {
-        if (open) {
-            slot.error("ERR WATCH inside MULTI is not allowed");
-            return false;
-        }
-        NodeConnection to = pin(view, keyNodes, spec, request, keyNodes.keys(spec, request), slot);
-        if (to == null) {
-            return false;
-        }
-        session.alone(slot);
-        return forward(to, request, slot);
-    }
-
-    private boolean unwatch(Request request, Slot slot) {
+    void tableChanged(RoutingTable now) {
         NodeConnection to = pinned;
-        pinned = null;
-        if (to == null) {
-            ok(slot);
-            return false;
+        if (to != null && !keys.stream().allMatch(key -> planner.serves(now, to.node(), key, KeyPolicy.Use.STAY))) {
+            moved = true;
+            unpin();
         }
-        session.alone(slot);
-        return forward(to, request, slot);
+    }
+
+    /** Serves a request that belongs to the transaction. The request stays the caller's. */
+    void serve(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        if (open) {
+            switch (spec.name()) {
+                case "multi" -> pending.error("ERR MULTI calls can not be nested");
+                case "watch" -> pending.error("ERR WATCH inside MULTI is not allowed");
+                case "exec" -> exec(request, pending);
+                case "discard" -> cancel(request, pending);
+                default -> queue(table, spec, request, pending);
+            }
+        } else {
+            switch (spec.name()) {
+                case "multi" -> multi(pending);
+                case "watch" -> watch(table, spec, request, pending);
+                case "unwatch" -> cancel(request, pending);
+                default -> pending.error("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
+            }
+        }
+    }
+
+    private void multi(PendingReply pending) {
+        open = true;
+        if (pinned != null) {
+            tell(pinned, Ask.frame("MULTI"));
+        }
+        answer(pending, "OK");
+    }
+
+    private void watch(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        NodeConnection to = moved ? null : pin(table, spec, request);
+        watching = true;
+        if (to == null) {
+            answer(pending, "OK");
+        } else {
+            client.awaitReplies();
+            forward(to, CommandKind.KEYLESS, request, pending, false);
+        }
     }
 
     /** A command between MULTI and EXEC. */
-    private boolean queue(View view, KeyNodes keyNodes, CommandSpec spec, Request request, Slot slot) {
+    private void queue(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
         if (!lost.isEmpty()) {
-            slot.error(lost);
-            return false;
+            throw new RefusedException(lost);
         }
-        Treatment treatment = spec.treatment();
-        boolean allowed = switch (treatment) {
+        requireAllowed(spec, request);
+        NodeConnection to = moved ? null : pin(table, spec, request);
+        if (to != null) {
+            forward(to, spec.kind(), request, pending, false);
+            return;
+        }
+        if (!moved) {
+            if (bytes + request.frame().readableBytes() > MOST_EARLY) {
+                throw new RefusedException("ERR the commands of a transaction before its first key must have at most " + MOST_EARLY + " bytes together: name a key first");
+            }
+            bytes += request.frame().readableBytes();
+            early.add(ByteBufUtil.getBytes(request.frame()));
+        }
+        answer(pending, "QUEUED");
+    }
+
+    /** A command must need only one node, and must not change the connection: other clients use it later. */
+    private static void requireAllowed(CommandSpec spec, Request request) {
+        if (spec.name().equals("select")) {
+            LocalCommands.requireDatabaseZero(request);
+        }
+        boolean allowed = switch (spec.treatment()) {
             case KEYED, SPLIT, ANY, CHANNEL, BLOCKING -> true;
-            case LOCAL -> isPlain(spec);
-            case TRANSACTION -> spec.name().equals("unwatch");
-            default -> false;
+            default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(spec.name());
         };
         if (!allowed) {
-            spoil();
-            slot.error("ERR command '" + spec.name() + "' is refused in a transaction: " + treatment.words()
-                    + ", and a transaction has one node");
-            return false;
+            throw new RefusedException("ERR command '" + spec.name() + "' is refused in a transaction: " + spec.treatment().words() + ", and a transaction has one node");
         }
-        KeyPositions keys =
-                treatment == Treatment.CHANNEL ? keyNodes.channels(spec, request) : keyNodes.keys(spec, request);
-        if (keys.error() == null && keys.size() == 0) {
-            if (pinned != null) {
-                return forward(pinned, spec.kind(), request, slot);
-            }
-            if (earlyBytes + request.frame().readableBytes() > MOST_EARLY) {
-                spoil();
-                slot.error("ERR the commands of a transaction before its first key must have at most " + MOST_EARLY
-                        + " bytes together: name a key first");
-                return false;
-            }
-            earlyBytes += request.frame().readableBytes();
-            early.add(request.frame());
-            slot.complete(session.writing(out -> out.simple("QUEUED")));
-            return true;
-        }
-        boolean first = pinned == null;
-        NodeConnection to = pin(view, keyNodes, spec, request, keys, slot);
-        if (to == null) {
-            spoil();
-            return false;
-        }
-        if (first) {
-            begin(to);
-        }
-        return forward(to, spec.kind(), request, slot);
     }
 
-    /** What the router answers itself is the same at a node, if it is not about the connection. */
-    private static boolean isPlain(CommandSpec spec) {
-        return switch (spec.name()) {
-            case "ping", "echo", "time", "select" -> true;
-            default -> false;
-        };
-    }
-
-    /** Sends what waited here. */
-    private void begin(NodeConnection to) {
-        tell(to, "MULTI");
-        early.forEach(frame -> to.send(new Unanswered(to, frame).of(CommandKind.KEYLESS)));
-        early.clear();
-        earlyBytes = 0;
-    }
-
-    /** The connection to the node of these keys, or null after an error. */
-    private @Nullable NodeConnection pin(
-            View view, KeyNodes keyNodes, CommandSpec spec, Request request, KeyPositions keys, Slot slot) {
-        String error = keys.error() != null ? keys.error() : KeyNodes.reserved(request, keys);
-        if (error == null) {
-            error = StandIns.refusal(view, keyNodes, spec, request, keys);
-        }
-        if (error != null) {
-            slot.error(error);
+    /** The connection for a command; null while no key was named. */
+    private @Nullable NodeConnection pin(RoutingTable table, CommandSpec spec, Request request) {
+        Node node = planner.transactionNode(table, spec, request, pinned == null ? null : pinned.node());
+        if (node == null) {
             return null;
         }
-        if (!keyNodes.areAtOneNode(view, request, keys)) {
-            slot.error(keyNodes.apart(view, spec, request, keys));
-            return null;
+        for (byte[] key : planner.keysOf(spec, request)) {
+            keys.add(key);
+            bytes += key.length + KEY_OVERHEAD;
         }
-        Node owner = keyNodes.owner(view, request, keys.argument(0));
-        if (owner.isNone()) {
-            slot.error(Commands.NO_OWNER);
-            return null;
-        }
-        if (pinned != null && !pinned.node().id().equals(owner.id())) {
-            slot.error("CROSSNODE a transaction has one node, " + pinned.node().id() + ", and a key of '" + spec.name()
-                    + "' lives at " + owner.id() + ": " + KeyNodes.remedy(view));
-            return null;
-        }
-        if (pinned == null) {
-            pinned = exclusive.to(owner);
-        }
-        return pinned;
+        return pinned == null ? begin(node) : pinned;
     }
 
-    private boolean exec(Request request, Slot slot) {
-        if (!open) {
-            slot.error("ERR EXEC without MULTI");
-            return false;
+    /** Borrows a connection, and sends what waited here. */
+    private NodeConnection begin(Node node) {
+        NodeConnection to = client.loop().pool().borrow(node, client.protocol());
+        pinned = to;
+        if (open) {
+            tell(to, Ask.frame("MULTI"));
+            early.forEach(frame -> tell(to, Unpooled.wrappedBuffer(frame)));
+            early.clear();
         }
-        boolean refused = spoiled;
-        NodeConnection to = over();
-        if (refused) {
-            forget();
-            tell(to, "DISCARD");
-            slot.error(
-                    "EXECABORT Transaction discarded because of previous errors." + (lost.isEmpty() ? "" : " " + lost));
-            return false;
-        }
-        if (to == null && early.isEmpty()) {
-            slot.complete(session.writing(out -> out.array(0)));
-            return false;
-        }
-        if (to == null) {
-            Node any = session.loop().any();
-            if (any.isNone()) {
-                forget();
-                slot.error(Commands.NO_OWNER);
-                return false;
-            }
-            to = exclusive.to(any);
-            begin(to);
-        }
-        session.alone(slot);
-        return forward(to, request, slot);
-    }
-
-    private boolean discard(Request request, Slot slot) {
-        if (!open) {
-            slot.error("ERR DISCARD without MULTI");
-            return false;
-        }
-        NodeConnection to = over();
-        forget();
-        if (to == null) {
-            ok(slot);
-            return false;
-        }
-        session.alone(slot);
-        return forward(to, request, slot);
-    }
-
-    /** Nothing is open or watched any more, and what was queued is not done. */
-    void reset() {
-        String end = open ? "DISCARD" : "UNWATCH";
-        NodeConnection to = over();
-        forget();
-        tell(to, end);
-    }
-
-    /** Tells the node, if there is one, something of which the client does not hear, behind what it was sent before. */
-    private void tell(@Nullable NodeConnection to, String... command) {
-        if (to != null) {
-            byte[][] words = new byte[command.length][];
-            for (int i = 0; i < command.length; i++) {
-                words[i] = command[i].getBytes(StandardCharsets.US_ASCII);
-            }
-            ByteBuf frame =
-                    RequestReader.request(ByteBufAllocator.DEFAULT, words).frame();
-            to.send(new Unanswered(to, frame).of(CommandKind.KEYLESS));
-        }
-    }
-
-    /** The client speaks this version of RESP from now on: so does the node that watches for it. */
-    void speak(int version) {
-        tell(pinned, "HELLO", Integer.toString(version));
-    }
-
-    private @Nullable NodeConnection over() {
-        NodeConnection to = pinned;
-        open = false;
-        spoiled = false;
-        pinned = null;
         return to;
     }
 
-    private void forget() {
-        early.forEach(ByteBuf::release);
+    private void exec(Request request, PendingReply pending) {
+        try {
+            if (spoiled) {
+                pending.error(("EXECABORT Transaction discarded because of previous errors. " + lost).strip());
+            } else if (moved && watching) {
+                pending.complete(client.writing(RespWriter::nothingOfArray));
+            } else if (moved) {
+                pending.error("EXECABORT Transaction discarded because one of its keys moved to another node: nothing was done; send it again");
+            } else if (pinned == null && early.isEmpty()) {
+                pending.complete(client.writing(out -> out.array(0)));
+            } else {
+                finish(pinned == null ? begin(planner.anyNode()) : pinned, request, pending);
+            }
+        } finally {
+            reset();
+        }
+    }
+
+    /** DISCARD or UNWATCH. */
+    private void cancel(Request request, PendingReply pending) {
+        if (pinned == null) {
+            answer(pending, "OK");
+        } else {
+            finish(pinned, request, pending);
+        }
+        reset();
+    }
+
+    /** Sends the last command. Its reply gives the connection back. */
+    private void finish(NodeConnection to, Request request, PendingReply pending) {
+        pinned = null;
+        client.awaitReplies();
+        forward(to, CommandKind.KEYLESS, request, pending, true);
+    }
+
+    /** Nothing is open or watched any more, and what is still queued is not done. */
+    void reset() {
+        unpin();
+        open = false;
+        watching = false;
+        spoiled = false;
+        moved = false; switched = false;
+        lost = "";
         early.clear();
-        earlyBytes = 0;
+        keys = new ArrayList<>();
+        bytes = 0;
     }
 
-    private boolean forward(NodeConnection to, Request request, Slot slot) {
-        return forward(to, CommandKind.KEYLESS, request, slot);
+    /** Ends the transaction at the node, and gives the connection back. */
+    private void unpin() {
+        NodeConnection to = pinned;
+        pinned = null;
+        if (to != null) {
+            boolean reusable = !switched;
+            to.send(new OwnCall(Ask.frame(open ? "DISCARD" : "UNWATCH"), reply -> giveBack(to, reusable, reply), failure -> to.abort()));
+        }
     }
 
-    private boolean forward(NodeConnection to, CommandKind kind, Request request, Slot slot) {
-        Call call = new SlotCall(slot, request.frame(), false, null) {
+    private void giveBack(NodeConnection to, boolean reusable, ByteBuf lastReply) {
+        if (to.protocol().isError(lastReply) || !reusable) {
+            to.close();
+        } else {
+            client.loop().pool().giveBack(to);
+        }
+    }
+
+    /** The client speaks another version of RESP from now on. The node that watches for it must do so too. */
+    void speak(int version) {
+        if (pinned != null) {
+            switched = true;
+            tell(pinned, Ask.frame("HELLO", Integer.toString(version)));
+        }
+    }
+
+    /** Sends a command whose reply the client does not get. */
+    private void tell(NodeConnection to, ByteBuf frame) {
+        Call call = new OwnCall(frame, reply -> {
+            if (to.protocol().isError(reply) && open && pinned == to) {
+                spoil();
+                lost = reply.toString(StandardCharsets.UTF_8).substring(1).strip();
+            }
+        }, failure -> lose(to, failure));
+        to.send(call.countedAs(CommandKind.KEYLESS));
+    }
+
+    private void forward(NodeConnection to, CommandKind kind, Request request, PendingReply pending, boolean last) {
+        boolean reusable = !switched;
+        Call call = new RelayedCall(pending, request.frame().retainedDuplicate(), false) {
+            @Override
+            protected void answered(ByteBuf reply) {
+                if (last) {
+                    giveBack(to, reusable, reply);
+                }
+                super.answered(reply);
+            }
+
             @Override
             protected void failed(Failure failure) {
                 lose(to, failure);
                 super.failed(failure);
             }
         };
-        to.send(call.of(kind));
-        session.waitFor(to);
-        return true;
+        client.send(to, call.countedAs(kind));
     }
 
-    /** The node did not get a command, so that those behind it would be done without it, or outside of a transaction. */
+    /** The node did not get a command. Those behind it must not be done without it. */
     private void lose(NodeConnection to, Failure failure) {
         if (open && pinned == to) {
             pinned = null;
@@ -322,38 +309,14 @@ final class Transaction {
         to.abort();
     }
 
-    private static void ok(Slot slot) {
-        slot.complete(slot.session().writing(out -> out.simple("OK")));
+    private void answer(PendingReply pending, String word) {
+        pending.complete(client.writing(out -> out.simple(word)));
     }
 
     /** The client is gone. */
     void close() {
-        forget();
-        exclusive.close();
-    }
-
-    /** A call whose reply the client has had already. */
-    private final class Unanswered extends Call {
-        private final NodeConnection to;
-
-        Unanswered(NodeConnection to, ByteBuf frame) {
-            super(frame, false);
-            this.to = to;
-        }
-
-        @Override
-        protected void answered(ByteBuf reply) {
-            String error = reply.getByte(reply.readerIndex()) == '-' ? reply.toString(StandardCharsets.UTF_8) : "";
-            reply.release();
-            if (!error.isEmpty() && open && pinned == to) {
-                spoil();
-                lost = error.substring(1).strip();
-            }
-        }
-
-        @Override
-        protected void failed(Failure failure) {
-            lose(to, failure);
+        if (pinned != null) {
+            pinned.abort();
         }
     }
 }

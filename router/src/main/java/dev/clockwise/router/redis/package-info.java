@@ -1,4 +1,8 @@
-/** Clients that speak RESP: what each command asks of which nodes, and how their replies become one. */
+/**
+ * The commands of Redis clients. {@code RedisRouter} puts everything together. A {@code RedisClient} reads requests, and
+ * {@code RedisCommands.serve} sends each on its way. Most go by the planner to shared connections. The others have a
+ * class each: {@code Transaction}, {@code BlockingCommands}, {@code KeyListing}, {@code LocalCommands} and {@code Login}.
+ */
 @NullMarked
 package dev.clockwise.router.redis;
 

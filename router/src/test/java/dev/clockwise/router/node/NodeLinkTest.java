@@ -2,10 +2,12 @@ package dev.clockwise.router.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.util.concurrent.Ticker;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
@@ -48,7 +50,7 @@ class NodeLinkTest {
         }) {
             Losses losses = new Losses();
             EmbeddedChannel channel = new EmbeddedChannel();
-            NodeLink link = new NodeLink(losses, new LoopFlush(channel.eventLoop()), Limits.DEFAULT);
+            NodeLink link = new NodeLink(losses, new LoopFlush(channel.eventLoop()), RedisProtocol.RESP2, Limits.DEFAULT, Ticker.systemTicker());
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
             assertThat(losses.why).containsExactly("TLS with it failed: Received fatal alert: certificate_required");

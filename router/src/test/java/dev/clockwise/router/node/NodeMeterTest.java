@@ -68,10 +68,10 @@ class NodeMeterTest {
                 protected boolean mayTakeLong() {
                     return blocks;
                 }
-            }.of(CommandKind.MODIFY);
+            }.countedAs(CommandKind.MODIFY);
             call.begin(meter, 1_000);
             call.bytes().release();
-            call.answer(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), 501_000);
+            call.answer(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), false, 501_000);
             assertThat(meter.calls(CommandKind.MODIFY, Outcome.ANSWERED)).isEqualTo(1);
             assertThat(meter.sentBytes()).isEqualTo(5);
             assertThat(meter.receivedBytes()).isEqualTo(5);

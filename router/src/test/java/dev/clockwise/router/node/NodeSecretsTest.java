@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.protocol.RedisProtocol;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -46,13 +47,22 @@ class NodeSecretsTest {
     void aNodeThatRepeatsThePasswordIsNotQuoted() {
         NodeAddress address = NodeAddress.of(Node.of("a").withAddress("redis://someone:s3cret@10.0.0.1"));
         List<String> why = new ArrayList<>();
-        List<Call> calls = new Introduction(address, 2, "router", () -> 1)
-                .calls(List.of(), new Introduction.Listener() {
-                    @Override
-                    public void identified(Identity identity) {}
+        List<Call> calls = RedisProtocol.RESP2.greet(new NodeProtocol.Greeting() {
+@Override public NodeAddress address() { return address; }
+
+@Override public String name() { return "router"; }
+
+@Override public long topologyVersion() { return 1; }
+
+@Override public List<ConnectionId> broken() { return List.of(); }
+
+@Override public void busy() {}
 
                     @Override
-                    public void introduced() {}
+                    public void identified(ConnectionId identity) {}
+
+                    @Override
+                    public void accepted() {}
 
                     @Override
                     public void refused(String reason) {
@@ -63,8 +73,7 @@ class NodeSecretsTest {
         first.answer(
                 Unpooled.copiedBuffer(
                         "-ERR unknown command 'AUTH', with args beginning with: 'someone' 's3cret'\r\n",
-                        StandardCharsets.UTF_8),
-                0);
+                        StandardCharsets.UTF_8), true, 0);
         calls.stream().skip(1).forEach(call -> call.fail(new Failure(Failure.Kind.DOWN, "closed")));
         assertThat(why).hasSize(1);
         assertThat(why.get(0)).contains("unknown command").doesNotContain("s3cret");

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileTopologySource;
@@ -86,13 +88,13 @@ class GatheringTest {
         return loop.loop().submit(action).get(30, TimeUnit.SECONDS);
     }
 
-    private static long held(FleetLoop loop, RedisSession session) throws Exception {
+    private static long held(FleetLoop loop, RedisClient session) throws Exception {
         return in(loop, session::heldBytes);
     }
 
     private static String key(Fleet fleet, String node) {
         for (int i = 0; ; i++) {
-            if (fleet.view().placement().owner("k" + i).id().equals(node)) {
+            if (fleet.table().placement().owner("k" + i).id().equals(node)) {
                 return "k" + i;
             }
         }
@@ -114,22 +116,20 @@ class GatheringTest {
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
             NodeOptions patient = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
             try (FileTopologySource source = FileTopologySource.open(file);
-                    Fleet fleet = Fleet.start(source, loops, FleetOptions.of(patient));
+                    RedisRouter router = new RedisRouter(source, loops, FleetOptions.of(patient), FailurePolicy.STAND_IN_LIFE);
                     Socket direct = new Socket(
                             InetAddress.getLoopbackAddress(), node.port())) {
-                String good = key(fleet, "a");
+                Fleet fleet = router.fleet(); String good = key(fleet, "a");
                 ByteBuf set = request("SET " + good + " " + "v".repeat(VALUE_BYTES));
                 set.readBytes(direct.getOutputStream(), set.readableBytes()).release();
                 assertThat(direct.getInputStream().readNBytes(5))
                         .isEqualTo("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
                 FleetLoop loop = fleet.loops().get(0);
-                StandIns standIns = new StandIns(StandIns.LIFE);
+                
                 Sink sink = new Sink();
-                RedisSession session = in(
+                RedisClient session = in(
                         loop,
-                        () -> RedisSession.open(
-                                loop,
-                                new Commands(loop, Vocabulary.learning(loop), new Clients(), standIns, Admission.OPEN),
+                        () -> router.commands(loop, Admission.OPEN, Long.MAX_VALUE).open(
                                 Limits.DEFAULT,
                                 sink));
                 ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));

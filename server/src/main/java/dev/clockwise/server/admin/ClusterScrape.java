@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.router.fleet.Fleet;
-import dev.clockwise.router.fleet.View;
+import dev.clockwise.router.fleet.RoutingTable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,7 +13,7 @@ import java.util.List;
  * @param counts what became of calls to each node
  */
 record ClusterScrape(
-        ServedCluster cluster, View view, List<LoopAnswer> answers, List<NodeFacts> states, List<NodeCounts> counts) {
+        ServedCluster cluster, RoutingTable table, List<LoopAnswer> answers, List<NodeFacts> states, List<NodeCounts> counts) {
 
     /** Asks all event loops of all clusters at once. */
     static List<ClusterScrape> of(List<ServedCluster> clusters) throws InterruptedException {
@@ -24,7 +24,7 @@ record ClusterScrape(
             ServedCluster cluster = clusters.get(i);
             Fleet fleet = cluster.fleet();
             all.add(new ClusterScrape(
-                    cluster, fleet.view(), answers.get(i), NodeFacts.of(fleet, answers.get(i)), NodeCounts.of(fleet)));
+                    cluster, fleet.table(), answers.get(i), NodeFacts.of(fleet, answers.get(i)), NodeCounts.of(fleet)));
         }
         return all;
     }

@@ -3,7 +3,7 @@ package dev.clockwise.server.admin;
 import dev.clockwise.Explanation;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.fleet.View;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.json.ExplanationJson;
 import java.util.Base64;
 import java.util.HashMap;
@@ -29,9 +29,9 @@ final class ExplainPage implements Page {
         query.allow("cluster", "key", "keyBase64", "copies");
         byte[] key = key(query);
         ServedCluster cluster = served.asked(query);
-        View view = cluster.fleet().view();
-        int copies = query.whole("copies", view.topology().replicas(), Topology.MAX_REPLICAS);
-        Explanation explanation = view.placement().explain(key, copies);
+        RoutingTable table = cluster.fleet().table();
+        int copies = query.whole("copies", table.topology().replicas(), Topology.MAX_REPLICAS);
+        Explanation explanation = table.placement().explain(key, copies);
         Map<String, NodeFacts> facts = new HashMap<>();
         for (NodeFacts each : NodeFacts.of(cluster.fleet())) {
             facts.put(each.node().id(), each);
@@ -45,9 +45,9 @@ final class ExplainPage implements Page {
                     "router",
                     () -> document.text("version", served.version())
                             .text("cluster", cluster.name())
-                            .number("epoch", view.topology().epoch())
+                            .number("epoch", table.topology().epoch())
                             .text("policy", cluster.fleet().options().policy().word())
-                            .text("servedBy", servedBy(view, key, facts))
+                            .text("servedBy", servedBy(cluster.router().server(table, key), facts))
                             .array(
                                     "owners",
                                     states,
@@ -58,19 +58,10 @@ final class ExplainPage implements Page {
         });
     }
 
-    /**
-     * The node that the key's commands are sent to now: its owner, or one that stands in for that; null if none can be
-     * reached.
-     */
-    private static @Nullable String servedBy(View view, byte[] key, Map<String, NodeFacts> facts) {
-        Node owner = view.placement().owner(key);
-        if (owner.isNone() || view.isReturning(owner)) {
-            return null;
-        }
-        String id = view.isOut(owner) ? view.standIn(key, 0, key.length).id() : owner.id();
-        NodeFacts of = facts.get(id);
-        return of == null || !of.isUp() ? null : id;
-    }
+/** The id of the node that the key's commands go to now; null if it cannot be reached. */
+private static @Nullable String servedBy(Node server, Map<String, NodeFacts> facts) {
+NodeFacts of = server.isNone() ? null : facts.get(server.id());
+return of == null || !of.isUp() ? null : server.id(); }
 
     /** The key that a query names. */
     static byte[] key(Query query) {

@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
-import dev.clockwise.router.fleet.View;
+import dev.clockwise.router.fleet.RoutingTable;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -18,15 +18,15 @@ final class LoadPage implements Page {
         this.served = served;
         served.clusters()
                 .forEach(each -> firstEpochs.put(
-                        each.name(), each.fleet().view().topology().epoch()));
+                        each.name(), each.fleet().table().topology().epoch()));
     }
 
     @Override
     public Answer answer(Query query) {
         query.allow("cluster");
         ServedCluster cluster = served.askedOrAll(query).get(0);
-        View view = cluster.fleet().view();
-        Balance balance = cluster.shares().of(view);
+        RoutingTable table = cluster.fleet().table();
+        Balance balance = cluster.shares().of(table);
         Map<String, Long> commands = new HashMap<>();
         NodeCounts.of(cluster.fleet()).forEach(each -> commands.put(each.node(), each.callsWithKeys()));
         Map<String, String> states = new HashMap<>();
@@ -39,7 +39,7 @@ final class LoadPage implements Page {
                 json -> json.text("cluster", cluster.name())
                         .array("clusters", served.clusters(), each -> json.text(each.name()))
                         .number("port", cluster.port())
-                        .number("epoch", view.topology().epoch())
+                        .number("epoch", table.topology().epoch())
                         .count("firstEpoch", firstEpochs.get(cluster.name()))
                         .text("method", balance.method().toString())
                         .array(

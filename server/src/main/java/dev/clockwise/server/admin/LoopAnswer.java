@@ -2,7 +2,7 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.NodeStanding;
+import dev.clockwise.router.node.ConnectionStatus;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param number that of the loop, from 0; clusters that are served by the same loop have the same number for it
  * @param standings how its connections to nodes stand; null where it did not answer in time
  */
-record LoopAnswer(int number, @Nullable List<NodeStanding> standings) {
+record LoopAnswer(int number, @Nullable List<ConnectionStatus> standings) {
 
     /** Loops have so long to answer. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -34,7 +34,7 @@ record LoopAnswer(int number, @Nullable List<NodeStanding> standings) {
 
     /** Asks all loops of several clusters at once; their answers in the order of the clusters. */
     static List<List<LoopAnswer>> of(List<Fleet> fleets) throws InterruptedException {
-        List<List<@Nullable Future<List<NodeStanding>>>> asked =
+        List<List<@Nullable Future<List<ConnectionStatus>>>> asked =
                 fleets.stream().map(LoopAnswer::ask).toList();
         Map<EventLoop, Integer> numbers = new LinkedHashMap<>();
         fleets.forEach(fleet -> fleet.loops().forEach(loop -> numbers.putIfAbsent(loop.loop(), numbers.size())));
@@ -52,21 +52,21 @@ record LoopAnswer(int number, @Nullable List<NodeStanding> standings) {
         return all;
     }
 
-    private static List<@Nullable Future<List<NodeStanding>>> ask(Fleet fleet) {
-        List<@Nullable Future<List<NodeStanding>>> asked = new ArrayList<>();
+    private static List<@Nullable Future<List<ConnectionStatus>>> ask(Fleet fleet) {
+        List<@Nullable Future<List<ConnectionStatus>>> asked = new ArrayList<>();
         fleet.loops().forEach(loop -> asked.add(ask(loop)));
         return asked;
     }
 
-    private static @Nullable Future<List<NodeStanding>> ask(FleetLoop loop) {
+    private static @Nullable Future<List<ConnectionStatus>> ask(FleetLoop loop) {
         try {
-            return loop.loop().submit(loop::standings);
+            return loop.loop().submit(loop::connectionStatuses);
         } catch (RejectedExecutionException e) {
             return null; // it has ended
         }
     }
 
-    private static @Nullable List<NodeStanding> answer(@Nullable Future<List<NodeStanding>> asked, long end)
+    private static @Nullable List<ConnectionStatus> answer(@Nullable Future<List<ConnectionStatus>> asked, long end)
             throws InterruptedException {
         boolean done = asked != null
                 && asked.await(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.NodeStatus;
-import dev.clockwise.router.node.NodeStanding;
+import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.topology.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import java.util.Map;
  * @param status how it serves, as the whole router sees it
  * @param connections those that clients share
  */
-record NodeFacts(NodeStatus status, List<NodeStanding> connections) {
+record NodeFacts(NodeStatus status, List<ConnectionStatus> connections) {
 
     /** The nodes of a router, in the order of their ids. */
     static List<NodeFacts> of(Fleet fleet) throws InterruptedException {
@@ -27,11 +27,11 @@ record NodeFacts(NodeStatus status, List<NodeStanding> connections) {
 
     /** The nodes of a router whose loops have answered so, in the order of their ids. */
     static List<NodeFacts> of(Fleet fleet, List<LoopAnswer> answers) {
-        Map<String, List<NodeStanding>> byNode = new HashMap<>();
+        Map<String, List<ConnectionStatus>> byNode = new HashMap<>();
         for (LoopAnswer answer : answers) {
-            List<NodeStanding> standings = answer.standings();
+            List<ConnectionStatus> standings = answer.standings();
             if (standings != null) {
-                for (NodeStanding each : standings) {
+                for (ConnectionStatus each : standings) {
                     byNode.computeIfAbsent(each.node(), any -> new ArrayList<>())
                             .add(each);
                 }
@@ -49,7 +49,7 @@ record NodeFacts(NodeStatus status, List<NodeStanding> connections) {
 
     /** Whether a command for one of its keys can be sent now, from one of the loops at least. */
     boolean isUp() {
-        return connections.stream().anyMatch(NodeStanding::isReady);
+        return connections.stream().anyMatch(ConnectionStatus::isReady);
     }
 
     /**
@@ -63,11 +63,11 @@ record NodeFacts(NodeStatus status, List<NodeStanding> connections) {
     }
 
     int waiting() {
-        return connections.stream().mapToInt(NodeStanding::waiting).sum();
+        return connections.stream().mapToInt(ConnectionStatus::waiting).sum();
     }
 
     int unanswered() {
-        return connections.stream().mapToInt(NodeStanding::unanswered).sum();
+        return connections.stream().mapToInt(ConnectionStatus::unanswered).sum();
     }
 
     /** Why it is not up; empty where it is. */

@@ -2,8 +2,8 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Topology;
+import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.NodeMeter.Outcome;
-import dev.clockwise.router.node.NodeStanding;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.wire.command.CommandKind;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -81,13 +81,13 @@ final class Scrape {
         gauge(
                 "clockwise_topology_epoch",
                 "The epoch of the topology that holds.",
-                (of, out) -> out.put(of.view().topology().epoch()));
+                (of, out) -> out.put(of.table().topology().epoch()));
         gauge(
                 "clockwise_topology_refused",
                 "1 while what the topology's source has is refused and an earlier topology holds, else 0.",
                 (of, out) -> out.put(flag(of.cluster().fleet().refusal() != null)));
         gauge("clockwise_topology_info", "Always 1; the placement and both fingerprints.", (of, out) -> {
-            Topology topology = of.view().topology();
+            Topology topology = of.table().topology();
             out.put(
                     1,
                     "placement",
@@ -103,12 +103,12 @@ final class Scrape {
         gauge(
                 "clockwise_node_weight",
                 "The weight of a node; 0 for one that is drained.",
-                (of, out) -> of.view()
+                (of, out) -> of.table()
                         .topology()
                         .nodes()
                         .forEach(node -> out.put(node.weight().doubleValue(), "node", node.id())));
         gauge("clockwise_node_share_ratio", "The part of all keys that a node owns, from 0 to 1.", (of, out) -> {
-            for (Balance.NodeShare each : of.cluster().shares().of(of.view()).nodes()) {
+            for (Balance.NodeShare each : of.cluster().shares().of(of.table()).nodes()) {
                 out.put(each.share().toDouble(), "node", each.node().id());
             }
         });
@@ -177,7 +177,7 @@ final class Scrape {
     }
 
     private static void connections(LoopAnswer answer, Family.Values out) {
-        List<NodeStanding> standings = answer.standings();
+        List<ConnectionStatus> standings = answer.standings();
         if (standings != null) {
             TreeMap<String, TreeMap<String, Integer>> byNode = new TreeMap<>();
             standings.forEach(each ->

@@ -1,8 +1,10 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.mover.OldValues;
+import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
-import dev.clockwise.router.redis.Clients;
+import dev.clockwise.router.redis.RedisClient;
+import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.front.Refusals;
 import java.util.function.BooleanSupplier;
@@ -13,9 +15,8 @@ import java.util.function.Supplier;
  *
  * @param name what it is called
  * @param port where its clients connect
- * @param fleet its nodes
+ * @param router its nodes
  * @param shares the shares of its nodes
- * @param clients who sends commands to its router
  * @param refusals how many clients were refused or closed
  * @param mostClients so many clients may be there at a time
  * @param oldValues what the last change of the placement brought back
@@ -24,9 +25,8 @@ import java.util.function.Supplier;
 record ServedCluster(
         String name,
         int port,
-        Fleet fleet,
+        RedisRouter router,
         Shares shares,
-        Clients clients,
         Refusals refusals,
         int mostClients,
         Supplier<OldValues> oldValues,
@@ -37,12 +37,15 @@ record ServedCluster(
         return new ServedCluster(
                 listener.cluster(),
                 listener.address().getPort(),
-                listener.fleet(),
+                listener.router(),
                 new Shares(),
-                listener.clients(),
                 listener.refusals(),
                 listener.mostClients(),
                 listener::oldValues,
                 listener::isDraining);
     }
+
+Fleet fleet() { return router.fleet(); }
+
+Clients<RedisClient> clients() { return router.clients(); }
 }

@@ -21,7 +21,7 @@ final class TopologyPage implements Page {
         query.allow("cluster");
         ServedCluster cluster = served.asked(query);
         Fleet fleet = cluster.fleet();
-        Topology topology = fleet.view().topology();
+        Topology topology = fleet.table().topology();
         List<NodeFacts> states = NodeFacts.of(fleet);
         return Answer.json(
                 200,

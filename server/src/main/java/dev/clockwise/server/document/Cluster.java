@@ -2,7 +2,7 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.router.redis.Together;
+import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
@@ -38,7 +38,7 @@ public record Cluster(
         Duration rerouteTtl,
         Checks checks,
         Timeouts timeouts,
-        Together together,
+        MultiKeyRule together,
         ClientLimits limits,
         List<User> users,
         List<Subnet> allow,

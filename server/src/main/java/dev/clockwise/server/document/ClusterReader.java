@@ -2,7 +2,7 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.router.redis.Together;
+import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.server.front.Subnet;
@@ -125,12 +125,12 @@ final class ClusterReader {
                 timeouts.time("reply", Duration.ofSeconds(5), SHORT, LONG));
     }
 
-    private static Together together(Section cluster) {
+    private static MultiKeyRule together(Section cluster) {
         Value value = cluster.fields().find("together");
         List<String> words =
-                Arrays.stream(Together.values()).map(Together::word).toList();
-        String word = value == null ? Together.SAME_TAG.word() : value.word("together of a cluster", words);
-        return word.equals(Together.SAME_NODE.word()) ? Together.SAME_NODE : Together.SAME_TAG;
+                Arrays.stream(MultiKeyRule.values()).map(MultiKeyRule::word).toList();
+        String word = value == null ? MultiKeyRule.SAME_TAG.word() : value.word("together of a cluster", words);
+        return word.equals(MultiKeyRule.SAME_NODE.word()) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG;
     }
 
     private static ClientLimits limits(Section limits) {

@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.redis.RedisSession;
+import dev.clockwise.router.redis.RedisClient;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,7 +18,7 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
     private static final long BYTES_A_SECOND = 64 << 10;
 
     private final Channel channel;
-    private final RedisSession session;
+    private final RedisClient session;
     private final ClientLimits limits;
     private final Rounds rounds;
     private final Refusals refusals;
@@ -42,7 +42,7 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
 
     private long bytesLooked;
 
-    ClientGuard(Channel channel, RedisSession session, ClientLimits limits, Rounds rounds, Refusals refusals) {
+    ClientGuard(Channel channel, RedisClient session, ClientLimits limits, Rounds rounds, Refusals refusals) {
         this.channel = channel;
         this.session = session;
         this.limits = limits;

@@ -1,14 +1,12 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.redis.Admission;
-import dev.clockwise.router.redis.ClientChannel;
-import dev.clockwise.router.redis.Clients;
-import dev.clockwise.router.redis.Commands;
-import dev.clockwise.router.redis.StandIns;
+import dev.clockwise.router.redis.RedisClient;
+import dev.clockwise.router.redis.RedisCommands;
+import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.redis.Users;
-import dev.clockwise.router.redis.Vocabulary;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -19,6 +17,7 @@ import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -30,7 +29,7 @@ public final class Front extends ChannelInitializer<Channel> {
     private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /** What the clients of one event loop share. */
-    private record Hall(FleetLoop router, Commands commands, Rounds rounds) {}
+    private record Hall(FleetLoop router, RedisCommands commands, Rounds rounds) {}
 
     private final FrontOptions options;
     private final Limits limits;
@@ -41,22 +40,22 @@ public final class Front extends ChannelInitializer<Channel> {
     /**
      * The front of a router.
      *
-     * @param standIns what the router writes to nodes that stand in for others
-     * @param clients its clients
      * @param passwords checks passwords, which takes long
      */
-    public Front(Fleet fleet, StandIns standIns, Clients clients, FrontOptions options, Executor passwords) {
+    public Front(RedisRouter router, FrontOptions options, Executor passwords) {
         this.options = options;
         this.limits = options.limits().ofRequests();
         Users users = options.users().isEmpty() ? Users.NONE : new PasswordUsers(options.users(), passwords, refusals);
         Admission admission = new Admission(users, options.limits().rate(), options.together());
-        Vocabulary vocabulary = Vocabulary.learning(fleet.loops().get(0));
-        for (FleetLoop loop : fleet.loops()) {
+        List<FleetLoop> loops = router.fleet().loops();
+// Clients may make the router hold a quarter of its memory.
+long memory = Runtime.getRuntime().maxMemory() / 4 / loops.size();
+        for (FleetLoop loop : loops) {
             halls.put(
                     loop.loop(),
                     new Hall(
                             loop,
-                            new Commands(loop, vocabulary, clients, standIns, admission),
+                            router.commands(loop, admission, memory),
                             new Rounds(loop.loop(), options.limits().shortest())));
         }
     }
@@ -85,7 +84,7 @@ public final class Front extends ChannelInitializer<Channel> {
                             .handler(client.alloc(), options.limits().handshake()));
         }
         Hall hall = Objects.requireNonNull(halls.get(client.eventLoop()));
-        ClientChannel channel = new ClientChannel(client, hall.router, hall.commands, limits);
+        ClientChannel<RedisClient> channel = new ClientChannel<>(client, hall.router, sink -> hall.commands.open(limits, sink));
         client.pipeline()
                 .addLast(new ClientGuard(client, channel.session(), options.limits(), hall.rounds, refusals), channel);
     }

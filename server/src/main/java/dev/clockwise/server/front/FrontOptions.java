@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.redis.Together;
+import dev.clockwise.router.route.MultiKeyRule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +18,9 @@ public record FrontOptions(
         List<User> users,
         List<Subnet> allow,
         @Nullable TlsFiles tls,
-        Together together) {
+        MultiKeyRule together) {
 
     /** Whoever comes, without TLS, within {@link ClientLimits#DEFAULT}. */
     public static final FrontOptions OPEN =
-            new FrontOptions(ClientLimits.DEFAULT, List.of(), List.of(), null, Together.SAME_TAG);
+            new FrontOptions(ClientLimits.DEFAULT, List.of(), List.of(), null, MultiKeyRule.SAME_TAG);
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import io.netty.util.concurrent.Future;
@@ -169,7 +169,7 @@ class AdminTest {
         assertThat(explained.get("owner").asString())
                 .isEqualTo(fleet.listener()
                         .fleet()
-                        .view()
+                        .table()
                         .placement()
                         .owner(new byte[] {(byte) 0xff, 0})
                         .id());

@@ -3,9 +3,9 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.TestFleet;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import java.net.http.HttpResponse;
@@ -116,7 +116,7 @@ class MetricsTest {
                 .anyMatch(name -> name.startsWith("jvm_gc_"));
         assertThat(samples.get("clockwise_topology_epoch{cluster=\"redis\"}")).isEqualTo(7);
         assertThat(samples.get("clockwise_draining{cluster=\"redis\"}")).isZero();
-        Balance.of(fleet.listener().fleet().view().placement())
+        Balance.of(fleet.listener().fleet().table().placement())
                 .nodes()
                 .forEach(each -> assertThat(samples.get("clockwise_node_share_ratio{cluster=\"redis\",node=\""
                                 + each.node().id().replace("\\", "\\\\").replace("\"", "\\\"") + "\"}"))
@@ -167,7 +167,7 @@ class MetricsTest {
                     .as("DBSIZE of two")
                     .isEqualTo(2);
             String owner =
-                    fleet.listener().fleet().view().placement().owner("k1").id();
+                    fleet.listener().fleet().table().placement().owner("k1").id();
             assertThat(owner).isNotEmpty();
             assertThat(sum(after, "clockwise_reply_seconds_count") - sum(before, "clockwise_reply_seconds_count"))
                     .isEqualTo(204);
@@ -189,7 +189,7 @@ class MetricsTest {
     void whatFailsIsCountedByWhatIsKnownOfIt() throws Exception {
         Node lost = fleet.topology().node("a").orElseThrow();
         String key = "k";
-        while (!fleet.listener().fleet().view().placement().owner(key).equals(lost)) {
+        while (!fleet.listener().fleet().table().placement().owner(key).equals(lost)) {
             key += "k";
         }
         nodes.get(0).close();

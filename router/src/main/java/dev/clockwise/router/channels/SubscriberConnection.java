@@ -1,0 +1,113 @@
+package dev.clockwise.router.channels;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.wire.resp.Value;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The one connection of an event loop to a node on which messages come for all its clients that listen. It is asked now
+ * and then whether it is still there, for a node that is silent may have nothing to say or be gone; and it ends when it
+ * breaks, for nobody knows then what was missed. Used in that loop.
+ */
+final class SubscriberConnection implements PushListener {
+
+    private static final long CHECK_SECONDS = 5;
+
+    private final SubscriptionHub hub;
+    private final FleetLoop loop;
+    private final NodeConnection connection;
+    private final Set<Topic> topics = new LinkedHashSet<>();
+    private boolean over;
+
+    SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node) {
+        this.hub = hub;
+        this.loop = loop;
+        this.connection = loop.exclusive(node, RedisProtocol.RESP3);
+        connection.listen(this);
+        checkLater();
+    }
+
+    /** Asks the node for the messages of a topic. The topic hears the answer. */
+    CompletableFuture<?> join(Topic topic, Topic.Place place) {
+        topics.add(topic);
+        return ask(topic.kind().subscribe(), topic).whenComplete((answer, problem) -> {
+            if (problem == null) {
+                topic.confirmed(place);
+            } else {
+                Ask.Failed failed = Ask.Failed.of(problem);
+                topic.failed(this, place, failed.error(), !failed.wasAnswered());
+            }
+        });
+    }
+
+    /** Asks the node to send no more messages of a topic. */
+    CompletableFuture<Value> leave(Topic topic) {
+        topics.remove(topic);
+        return ask(topic.kind().unsubscribe(), topic);
+    }
+
+    /** A topic has no messages from here. */
+    void forget(Topic topic) {
+        topics.remove(topic);
+    }
+
+    private CompletableFuture<Value> ask(String command, Topic topic) {
+        return Ask.send(connection, Ask.bytes(command), topic.name().getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+
+
+    @Override
+    public boolean pushed(ByteBuf bytes) {
+        Message message = Message.of(bytes);
+        if (message != null && message.isAnswer()) {
+            return true;
+        }
+        try {
+            if (message != null) {
+                hub.deliver(message, bytes);
+            }
+        } finally {
+            bytes.release();
+        }
+        return false;
+    }
+
+    @Override
+    public void over(String why) {
+        over = true;
+        hub.lost(this, connection.node(), List.copyOf(topics), why);
+    }
+
+    private void checkLater() {
+        Future<?> unused = loop.loop().schedule(this::check, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Ends the connection if it is not needed, or asks whether it is there. */
+    private void check() {
+        if (over) {
+            return;
+        }
+        if (topics.isEmpty()) {
+            hub.forget(this);
+            connection.close();
+            return;
+        }
+        CompletableFuture<?> unused = Ask.send(connection, "PING");
+        checkLater();
+    }
+
+
+}

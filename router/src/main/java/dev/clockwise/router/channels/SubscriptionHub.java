@@ -1,0 +1,186 @@
+package dev.clockwise.router.channels;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.Planner;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the clients of an event loop listen to, and the connections on which that comes: one to each node, for all
+ * clients. A channel belongs to the node of its position as a key does; patterns, and the channels on which nodes tell of
+ * their own keys, are listened to at every node. Used in that loop.
+ *
+ * <p>Memory: some hundred bytes for each name and for each client that listens to it.
+ */
+public final class SubscriptionHub implements TableWatcher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionHub.class);
+
+    /**
+     * So long a node is still listened to whose channel has gone to another: other routers may know of that later, and
+     * each message is sent to one node only.
+     */
+    private static final long LEAVE_AFTER_SECONDS = 10;
+
+
+
+
+
+    private final FleetLoop loop;
+    private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
+    private final Map<Endpoint, SubscriberConnection> feeds = new HashMap<>();
+
+    /** The hub of one event loop. */
+ public SubscriptionHub(FleetLoop loop) {
+        this.loop = loop;
+        for (Topic.Kind kind : Topic.Kind.values()) {
+            topics.put(kind, new HashMap<>());
+        }
+        loop.watch(this);
+    }
+
+    private Map<String, Topic> of(Topic.Kind kind) {
+        return topics.getOrDefault(kind, Map.of());
+    }
+
+    /** The topic of this name, which may be new. */
+    Topic topic(Topic.Kind kind, String name) {
+        return of(kind).computeIfAbsent(name, absent -> new Topic(this, kind, name));
+    }
+
+    /** Nobody needs a topic. */
+    void forget(Topic topic) {
+        of(topic.kind()).remove(topic.name(), topic);
+    }
+
+    /** A connection ends because nobody needs it. */
+    void forget(SubscriberConnection feed) {
+        feeds.values().remove(feed);
+    }
+
+    /** Sees to it that the messages of a topic come from the nodes where they are sent. */
+    void place(RoutingTable table, Topic topic) {
+        List<SubscriberConnection> homes = feeds(table, topic);
+        if (homes.isEmpty()) {
+            topic.fail(Planner.NO_OWNER, true);
+        } else {
+            topic.placeAt(homes);
+        }
+    }
+
+    private List<SubscriberConnection> feeds(RoutingTable table, Topic topic) {
+        List<SubscriberConnection> found = new ArrayList<>();
+        for (Node node : homes(table, topic)) {
+            found.add(feeds.computeIfAbsent(Endpoint.of(node), absent -> new SubscriberConnection(this, loop, node)));
+        }
+        return found;
+    }
+
+    private static List<Node> homes(RoutingTable table, Topic topic) {
+        if (topic.kind() == Topic.Kind.PATTERN || isOfNodes(topic)) {
+            return table.active();
+        }
+        Node owner = Planner.channelOwner(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
+        return owner.isNone() ? List.of() : List.of(owner);
+    }
+
+    /** Whether nodes send its messages themselves, each those of its own keys. */
+    private static boolean isOfNodes(Topic topic) {
+        return topic.kind() == Topic.Kind.CHANNEL
+                && (topic.name().startsWith("__keyspace@") || topic.name().startsWith("__keyevent@"));
+    }
+
+    private List<Topic> all() {
+        List<Topic> all = new ArrayList<>();
+        topics.values().forEach(each -> all.addAll(each.values()));
+        return all;
+    }
+
+    @Override
+    public CompletableFuture<Void> prepare(RoutingTable next) {
+        List<CompletableFuture<?>> answers = new ArrayList<>();
+        for (Topic topic : all()) {
+            feeds(next, topic).forEach(feed -> answers.add(topic.prepareAt(feed)));
+        }
+        return Stages.all(answers);
+    }
+
+    @Override
+    public void changed(RoutingTable now) {
+        all().forEach(topic -> place(now, topic));
+    }
+
+
+
+    /** Runs something once what was sent to a node by an older topology has arrived. */
+    void later(Runnable leave) {
+        Future<?> unused = loop.loop().schedule(leave, LEAVE_AFTER_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Gives a message of a node, which stays as it is, to all who listen. */
+    void deliver(Message message, ByteBuf bytes) {
+        for (Topic.Kind kind : Topic.Kind.values()) {
+            if (kind.message().equals(message.word())) {
+                Topic topic = of(kind).get(message.name());
+                if (topic != null) {
+                    deliver(topic.listeners(), bytes);
+                }
+                return;
+            }
+        }
+    }
+
+    /**
+     * Copies the message once for each version of RESP: a listener who does not read it so keeps nothing else of what
+     * came with it.
+     */
+    private static void deliver(Subscriptions[] listeners, ByteBuf bytes) {
+        ByteBuf[] copies = new ByteBuf[2];
+        try {
+            for (Subscriptions listener : listeners) {
+                boolean three = listener.protocol() == RedisProtocol.RESP3;
+                int index = three ? 1 : 0;
+                if (copies[index] == null) {
+                    copies[index] = bytes.copy().setByte(0, three ? '>' : '*');
+                }
+                listener.deliver(copies[index].retainedDuplicate());
+            }
+        } finally {
+            for (ByteBuf copy : copies) {
+                if (copy != null) {
+                    copy.release();
+                }
+            }
+        }
+    }
+
+    /** A connection is over: whoever relied on it has missed something, and is let go. */
+    void lost(SubscriberConnection feed, Node node, List<Topic> relied, String why) {
+        forget(feed);
+        if (!relied.isEmpty()) {
+            LOG.warn(
+                    "the messages of node {} are lost ({}): clients that listen to its {} channels and patterns are closed",
+                    node.quotedId(),
+                    why,
+                    relied.size());
+        }
+        String error = "NODEDOWN node " + node.quotedId() + " is down (" + why + "): nothing was subscribed";
+        relied.forEach(topic -> topic.lost(feed, error));
+    }
+}

@@ -1,0 +1,92 @@
+package dev.clockwise.router.client;
+
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import io.netty.buffer.ByteBuf;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replies of several nodes, which become the client's one when all are there, and count as held for it until then. Used
+ * in one event loop.
+ */
+public final class JoinedReply {
+
+    private final PendingReply pending;
+    private final Function<ByteBuf[], ByteBuf> join;
+    private final ByteBuf[] replies;
+    private int missing;
+    /** Bytes of the replies that are there. */
+    private long held;
+
+    /**
+     * A reply of so many parts.
+     *
+     * @param join makes one new reply of the parts, and leaves them as they are
+     */
+    public JoinedReply(PendingReply pending, Function<ByteBuf[], ByteBuf> join, int count) {
+        this.pending = pending;
+        this.join = join;
+        this.replies = new ByteBuf[count];
+        this.missing = count;
+        pending.whenDropped(this::release);
+    }
+
+    /**
+     * A call for the reply of this number.
+     *
+     * @param frame its bytes, which it owns
+     */
+    public Call call(int number, ByteBuf frame, boolean repeatable) {
+        return new Call(frame, repeatable) {
+
+
+            @Override
+            protected void answered(ByteBuf reply) {
+                put(number, reply);
+            }
+
+            @Override
+            protected void failed(Failure failure) {
+                put(
+                        number,
+                        pending.session().isClosed() ? null : pending.session().error(failure.error()));
+            }
+
+            @Override
+            protected boolean isAbandoned() {
+                return pending.session().isClosed();
+            }
+        };
+    }
+
+    private void put(int number, @Nullable ByteBuf reply) {
+        ClientSession session = pending.session();
+        if (reply != null && session.isClosed()) {
+            reply.release();
+        } else if (reply != null) {
+            ByteBuf kept = PendingReply.own(reply);
+            replies[number] = kept;
+            held += kept.readableBytes();
+            session.holdPart(kept.readableBytes()); // which may close the client
+        }
+        if (--missing > 0 || session.isClosed()) {
+            return;
+        }
+        session.holdPart(-held);
+        try {
+            pending.complete(() -> join.apply(replies));
+        } finally {
+            release();
+        }
+    }
+
+    private void release() {
+        for (int i = 0; i < replies.length; i++) {
+            if (replies[i] != null) {
+                replies[i].release();
+                replies[i] = null;
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.clockwise.router.fleet;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.NodeConnection;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Checks each node again and again, over the connection that commands of one event loop take. */
+final class HealthChecks implements AutoCloseable {
+
+
+
+
+    private final FleetLoop loop;
+    private final FleetState state;
+    private final long periodNanos;
+    /** Nodes that have not answered the last check. */
+    private final Set<String> asked = new HashSet<>();
+
+    private @Nullable Future<?> timer;
+    private volatile boolean closed;
+
+    /** Checks from an event loop on, unless they are off. */
+    HealthChecks(FleetLoop loop, FleetState state, Checks checks) {
+        this.loop = loop;
+        this.state = state;
+        Duration period = checks.period();
+        this.periodNanos = period == null ? 0 : period.toNanos();
+        if (period != null) {
+            loop.loop().execute(this::schedule);
+        }
+    }
+
+    private void schedule() {
+        if (!closed) {
+            long part = loop.random().nextLong(-periodNanos / 10, periodNanos / 10 + 1);
+            timer = loop.loop().schedule(this::check, periodNanos + part, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void check() {
+        for (Node node : loop.table().active()) {
+            NodeConnection connection = loop.to(node);
+            if (!connection.isReady()) {
+                connection.connect();
+            } else if (asked.add(node.id())) {
+                connection.send(connection.protocol().check(() -> tell(node, NodeHealth::checked), why -> tell(node, health -> health.failed(why))));
+            }
+        }
+        schedule();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        loop.loop().execute(() -> {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+        });
+    }
+
+    private void tell(Node node, Consumer<NodeHealth> result) {
+        asked.remove(node.id());
+        state.tell(node, result);
+    }
+}

@@ -1,0 +1,24 @@
+package dev.clockwise.router.node;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * The router's one door to the outside: time, timers, chance and connections. A test replaces it to run the router on a
+ * virtual clock and network. Safe for any thread.
+ */
+public interface Environment {
+
+    /** The event loops. They run all work and all timers, and their {@link EventLoop#ticker() ticker} is the clock. */
+    List<EventLoop> loops();
+
+    /** Chance, for the calling thread. */
+    RandomGenerator random();
+
+    /** Begins to open a channel to a node, in one of the loops. It fails when the timeout is over. */
+    ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler);
+}

@@ -1,0 +1,65 @@
+package dev.clockwise.router.node;
+
+import dev.clockwise.wire.Limits;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What a connection must know of the protocol that its node speaks. Safe for any thread. */
+public interface NodeProtocol {
+
+    /** Cuts the bytes of one channel into replies. */
+    interface Replies {
+        /** The next whole reply, which the caller owns; null if it has not arrived yet. */
+        @Nullable ByteBuf next(ByteBuf bytes);
+
+        /** Whether the last one was a message that the node sent by itself. */
+        boolean isPush();
+    }
+
+    /** A new connection: what it tells the node about itself, and what it hears back. */
+    interface Greeting {
+        /** Where the node is, with user and password. */
+        NodeAddress address();
+
+        /** The name that the connection gets at the node. */
+        String name();
+
+        /** The version of the topology that the router serves by. */
+        long topologyVersion();
+
+        /** Earlier connections that the node must end first, because their bytes may still be on the way. */
+        List<ConnectionId> broken();
+
+        /** The node knows the connection by this id. */
+        void identified(ConnectionId id);
+
+        /** The connection may serve. */
+        void accepted();
+
+        /** The node is alive, but runs a script and serves nobody. */
+        void busy();
+
+        /** The connection may not serve. */
+        void refused(String why);
+    }
+
+    /** The version of the protocol, for people and metrics. */
+    int version();
+
+    /** A reader for a new channel. */
+    Replies replies(Limits limits);
+
+    /** Whether a reply is an error. */
+    boolean isError(ByteBuf reply);
+
+    /** The first calls of a connection, in order. They tell the greeting how it went. */
+    List<Call> greet(Greeting greeting);
+
+    /** A call that ends another connection at the node. */
+    Call kill(ConnectionId id);
+
+    /** A call that asks whether the node is alive. One of the two hears the result. */
+    Call check(Runnable good, Consumer<String> bad);
+}

@@ -1,0 +1,151 @@
+package dev.clockwise.router.protocol;
+
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.ConnectionId;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeProtocol;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.ReplyReader;
+import dev.clockwise.wire.resp.RespWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** How the router talks to a Redis server: it logs in, names the connection, ends broken ones, and reads the fence. */
+public enum RedisProtocol implements NodeProtocol {
+    /** Version 2 of RESP. The router uses it for its own calls too. */
+    RESP2,
+    /** Version 3 of RESP. */
+    RESP3,
+    /** Version 2 with a login only. It reaches a node that is busy or fenced, so it must never carry a command on keys. */
+    CONTROL;
+
+    private static final Pattern CLIENT_INFO = Pattern.compile("\\bid=([0-9]{1,18}) addr=(\\S+) ");
+    private static final String BUSY = "-BUSY ";
+
+    @Override
+    public int version() {
+        return this == RESP3 ? RespWriter.RESP3 : RespWriter.RESP2;
+    }
+
+    /** Values as bytes of this version, which the caller owns. */
+    public ByteBuf write(Consumer<RespWriter> values) {
+        ByteBuf out = ByteBufAllocator.DEFAULT.ioBuffer(128);
+        values.accept(new RespWriter(out, version()));
+        return out;
+    }
+
+    @Override
+    public Replies replies(Limits limits) {
+        ReplyReader reader = new ReplyReader(limits);
+        return new Replies() {
+            @Override
+            public @Nullable ByteBuf next(ByteBuf bytes) {
+                return reader.read(bytes);
+            }
+
+            @Override
+            public boolean isPush() {
+                return reader.isPush();
+            }
+        };
+    }
+
+    @Override
+    public boolean isError(ByteBuf reply) {
+        byte type = reply.getByte(reply.readerIndex());
+        return type == '-' || type == '!';
+    }
+
+    @Override
+    public List<Call> greet(Greeting greeting) {
+        List<Call> calls = new ArrayList<>();
+        String password = greeting.address().password();
+        if (password != null) {
+            String user = Objects.requireNonNullElse(greeting.address().user(), "default");
+            calls.add(call(reply -> refuseIfError(greeting, reply), "AUTH", user, password));
+        }
+        if (this == CONTROL) {
+            calls.add(call(reply -> greeting.accepted(), "PING"));
+            return calls;
+        }
+        if (this == RESP3) {
+            calls.add(call(reply -> refuseIfError(greeting, reply), "HELLO", "3"));
+        }
+        calls.add(step(greeting, reply -> {}, "CLIENT", "SETNAME", greeting.name()));
+        calls.add(step(greeting, reply -> identify(greeting, reply), "CLIENT", "INFO"));
+        greeting.broken().forEach(id -> calls.add(step(greeting, reply -> {}, killing(id))));
+        calls.add(step(greeting, reply -> obeyFence(greeting, reply), "GET", Fence.KEY));
+        return calls;
+    }
+
+    private static void refuseIfError(Greeting greeting, String reply) {
+        if (reply.startsWith("-")) {
+            // A server that is no Redis may repeat what it was sent.
+            String password = greeting.address().password();
+            String text = reply.substring(1);
+            greeting.refused(Failure.shown(password == null ? text : text.replace(password, "(the password)")));
+        }
+    }
+
+    private static void identify(Greeting greeting, String reply) {
+        Matcher line = CLIENT_INFO.matcher(reply);
+        if (line.find()) {
+            greeting.identified(new ConnectionId(Long.parseLong(line.group(1)), line.group(2)));
+        }
+    }
+
+    private static void obeyFence(Greeting greeting, String reply) {
+        String refusal = Fence.refusal(reply, greeting.topologyVersion());
+        if (refusal == null) {
+            greeting.accepted();
+        } else {
+            greeting.refused(refusal);
+        }
+    }
+
+    @Override
+    public Call kill(ConnectionId id) {
+        return call(reply -> {}, killing(id));
+    }
+
+    private static String[] killing(ConnectionId id) {
+        return new String[] {"CLIENT", "KILL", "ID", Long.toString(id.id()), "ADDR", id.address()};
+    }
+
+    @Override
+    public Call check(Runnable good, Consumer<String> bad) {
+        return new OwnCall(Ask.frame("PING"), reply -> {
+            String text = reply.toString(StandardCharsets.UTF_8);
+            if (text.equals("+PONG\r\n") || text.startsWith(BUSY)) {
+                good.run();
+            } else {
+                bad.accept("it answers PING with " + Failure.shown(text));
+            }
+        }, failure -> bad.accept("PING had no answer"));
+    }
+
+    /** A step that a busy node does not carry out. Then the greeting begins again later. */
+    private static Call step(Greeting greeting, Consumer<String> then, String... words) {
+        return call(reply -> {
+            if (reply.startsWith(BUSY)) {
+                greeting.busy();
+            } else {
+                then.accept(reply);
+            }
+        }, words);
+    }
+
+    /** A failure needs no handling here: the connection tells why it was lost. */
+    private static Call call(Consumer<String> then, String... words) {
+        return new OwnCall(Ask.frame(words), reply -> then.accept(reply.toString(StandardCharsets.UTF_8)), failure -> {});
+    }
+}

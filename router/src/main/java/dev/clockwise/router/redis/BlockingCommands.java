@@ -1,0 +1,166 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.ConnectionId;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Commands such as BLPOP. Each waits at its node on a borrowed connection. Used in one event loop.
+ *
+ * <p>When its key moves, the old node is told to unblock it. The command's own reply then decides: an element goes to
+ * the client, and UNBLOCKED sends the command to the new owner. Closing the connection instead could lose an element.
+ */
+final class BlockingCommands {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A command as the client sent it, and when. */
+    private record Command(RedisClient client, CommandSpec spec, @SuppressWarnings("ArrayRecordComponent") byte[][] words, PendingReply pending, long since) {}
+
+    private final FleetLoop loop;
+    private final Planner planner;
+    private final Map<RedisClient, Wait> waits = new LinkedHashMap<>();
+
+    BlockingCommands(FleetLoop loop, Planner planner) {
+        this.loop = loop;
+        this.planner = planner;
+    }
+
+    void serve(RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        byte[][] words = new byte[request.arguments()][];
+        Arrays.setAll(words, i -> ByteBufUtil.getBytes(request.argument(i)));
+        client.awaitReplies();
+        send(table, new Command(client, spec, words, pending, loop.nanoTime()), request);
+    }
+
+    private void send(RoutingTable table, Command command, Request request) {
+        Node node = planner.blockingNode(table, command.spec(), request);
+        Wait wait = new Wait(command, request, loop.pool().borrow(node, command.client().protocol()));
+        waits.put(command.client(), wait);
+        wait.connection.send(wait.countedAs(command.spec().kind()));
+    }
+
+    private void sendAgain(Command command) {
+        long waited = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.since());
+        Request request = RequestReader.request(ByteBufAllocator.DEFAULT, BlockTimeout.shortened(command.spec().name(), command.words(), waited));
+        try {
+            send(loop.table(), command, request);
+        } catch (RefusedException refused) {
+            command.pending().error(refused.error());
+        } finally {
+            request.release();
+        }
+    }
+
+    /** A client is gone, so its command must take no element. */
+    void left(RedisClient client) {
+        Wait wait = waits.remove(client);
+        if (wait != null) {
+            wait.connection.abort();
+        }
+    }
+
+    void tableChanged(RoutingTable now) {
+        Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
+        for (Wait wait : waits.values()) {
+            Node node = wait.connection.node();
+            if (!wait.moved && !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY))) {
+                wait.moved = true;
+                moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>()).add(wait);
+            }
+        }
+        moved.values().forEach(this::unblock);
+    }
+
+    /** Unblocks commands at one node. It tries again until all have ended, because some may not have arrived there yet. */
+    private void unblock(List<Wait> moved) {
+        moved.removeIf(wait -> wait.connection.isClosed());
+        if (moved.isEmpty()) {
+            return;
+        }
+        NodeConnection control = loop.exclusive(moved.get(0).connection.node(), RedisProtocol.CONTROL);
+        List<CompletableFuture<?>> answers = new ArrayList<>();
+        for (Wait wait : moved) {
+            ConnectionId id = wait.connection.id();
+            if (id != null) {
+                answers.add(Ask.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR").whenComplete((done, problem) -> {
+                    if (problem != null) {
+                        wait.connection.abort(); // an error is better than waiting for ever
+                    }
+                }));
+            } else if (wait.connection.isReady()) {
+                wait.connection.abort();
+            }
+        }
+        control.close();
+        CompletableFuture<?> unused = Stages.all(answers).whenComplete((done, problem) -> loop.after(RETRY_NANOS, () -> unblock(moved)));
+    }
+
+    /** A command that waits at one node. */
+    private final class Wait extends RelayedCall {
+        private final Command command;
+        private final List<byte[]> keys;
+        private final NodeConnection connection;
+        private boolean moved;
+
+        Wait(Command command, Request request, NodeConnection connection) {
+            super(command.pending(), request.frame().retainedDuplicate(), false);
+            this.command = command;
+            this.keys = planner.keysOf(command.spec(), request);
+            this.connection = connection;
+        }
+
+        @Override
+        protected boolean mayTakeLong() {
+            return true;
+        }
+
+        @Override
+        protected void answered(ByteBuf reply) {
+            waits.remove(command.client());
+            if (moved) {
+                connection.close(); // a late UNBLOCK must not hit its next user
+            } else {
+                loop.pool().giveBack(connection);
+            }
+            if (moved && connection.protocol().isError(reply) && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
+                reply.release();
+                sendAgain(command);
+            } else {
+                super.answered(reply);
+            }
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            waits.remove(command.client());
+            connection.abort();
+            super.failed(failure);
+        }
+    }
+}

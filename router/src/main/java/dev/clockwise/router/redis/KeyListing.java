@@ -1,0 +1,164 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * SCAN, KEYS and RANDOMKEY. They show only keys that a GET would find. A node may hold others, left from an earlier
+ * topology. Used in one event loop.
+ *
+ * <p>SCAN walks over one node after another. Its cursor has 63 bits: the node's own cursor, the epoch, and the node.
+ */
+final class KeyListing {
+
+    private static final int NODE_BITS = 12;
+    private static final int EPOCH_BITS = 9;
+    private static final int CURSOR_BITS = 42;
+
+    private final Planner planner;
+
+ KeyListing(Planner planner) { this.planner = planner; }
+
+    void scan(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+        List<Node> nodes = Planner.everyNode(table);
+        long cursor;
+        try {
+            cursor = Long.parseUnsignedLong(request.argument(1).toString(StandardCharsets.US_ASCII));
+        } catch (NumberFormatException e) {
+            pending.error("ERR invalid cursor");
+            return;
+        }
+        
+        int index = (int) (cursor & ((1 << NODE_BITS) - 1));
+        long epoch = (cursor >>> NODE_BITS) & ((1 << EPOCH_BITS) - 1);
+        long here = cursor >>> (NODE_BITS + EPOCH_BITS);
+        if (cursor != 0 && (epoch != epochOf(table) || index >= nodes.size())) {
+            pending.error("ERR invalid cursor: the nodes have changed since it was given; begin again with 0");
+            return;
+        }
+        ByteBuf frame = request.frame().alloc().ioBuffer();
+        RespWriter out = new RespWriter(frame, RespWriter.RESP2).array(request.arguments());
+        for (int i = 0; i < request.arguments(); i++) {
+            if (i == 1) {
+                out.blob(Long.toString(here));
+            } else {
+                out.blob(request.argument(i));
+            }
+        }
+        JoinedReply reply = new JoinedReply(pending, replies -> translated(client, table, index, replies[0]), 1);
+ client.send(client.to(nodes.get(index)), reply.call(0, frame, true).countedAs(CommandKind.KEYLESS));
+    }
+
+    private ByteBuf translated(RedisClient client, RoutingTable table, int index, ByteBuf reply) {
+        List<ByteBuf> elements = ValueParser.elements(reply);
+        if (elements.size() != 2) {
+            return reply.retainedDuplicate();
+        }
+        long there = Long.parseUnsignedLong(ValueParser.parse(elements.get(0)).toString());
+        if (there >>> CURSOR_BITS != 0) {
+            return client.writing(out -> out.error("ERR the cursor of a node is too large to be passed on (was "
+                    + Long.toUnsignedString(there) + ")"));
+        }
+        boolean last = there == 0 && index + 1 == table.active().size();
+        long at = there == 0 ? index + 1L : index;
+        long next = last ? 0 : (there << (NODE_BITS + EPOCH_BITS)) | (epochOf(table) << NODE_BITS) | at;
+        List<ByteBuf> keys = visible(table, table.active().get(index), elements.get(1));
+ return client.writing(out -> { out.array(2).blob(Long.toUnsignedString(next)).array(keys.size()); keys.forEach(out::raw); });
+    }
+
+    private static long epochOf(RoutingTable table) {
+        return table.topology().epoch() & ((1 << EPOCH_BITS) - 1);
+    }
+
+    void keys(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+        List<Node> nodes = Planner.everyNode(table);
+        JoinedReply joined = new JoinedReply(pending, replies -> allVisible(client, table, replies), nodes.size());
+        for (int i = 0; i < nodes.size(); i++) {
+            Call call = joined.call(i, request.frame().retainedDuplicate(), true);
+            client.send(client.to(nodes.get(i)), call.countedAs(CommandKind.KEYLESS));
+        }
+    }
+
+    private ByteBuf allVisible(RedisClient client, RoutingTable table, ByteBuf[] replies) {
+        List<ByteBuf> keys = new ArrayList<>();
+        for (int i = 0; i < replies.length; i++) {
+            if (client.protocol().isError(replies[i])) {
+                return replies[i].retainedDuplicate();
+            }
+            keys.addAll(visible(table, table.active().get(i), replies[i]));
+        }
+        return ReplyJoins.array(keys, client);
+    }
+
+    private List<ByteBuf> visible(RoutingTable table, Node node, ByteBuf keys) {
+        return ReplyJoins.elements(keys).stream().filter(key -> isVisible(table, node, ValueParser.parse(key))).toList();
+    }
+
+    private boolean isVisible(RoutingTable table, Node node, Value key) {
+        return key instanceof Value.Text text && planner.serves(table, node, text.bytes(), KeyPolicy.Use.READ);
+    }
+
+    /** Draws a key at each node. If all that were drawn are hidden, it searches their nodes: nil must mean "no keys". */
+    void randomKey(RedisClient client, RoutingTable table, PendingReply pending) {
+        List<NodeConnection> nodes = Planner.everyNode(table).stream().map(client::to).toList();
+        client.awaitReplies();
+        List<CompletableFuture<Value>> draws = nodes.stream().map(node -> Ask.send(node, "RANDOMKEY")).toList();
+        CompletableFuture<?> unused = Stages.all(draws).whenComplete((done, problem) -> {
+            if (draws.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
+                pending.error(Ask.Failed.of(problem).error());
+                return;
+            }
+            List<Value> found = new ArrayList<>();
+            List<NodeConnection> unclear = new ArrayList<>();
+            for (int i = 0; i < nodes.size(); i++) {
+                Value key = draws.get(i).exceptionally(failed -> new Value.Nothing()).join();
+                if (isVisible(table, nodes.get(i).node(), key)) {
+                    found.add(key);
+                } else if (key instanceof Value.Text) {
+                    unclear.add(nodes.get(i));
+                }
+            }
+            chooseOrSearch(client, table, found, unclear, "0", pending);
+        });
+    }
+
+    /** Replies with one of the keys found. If there is none, it scans on at the first of these nodes. */
+    private void chooseOrSearch(RedisClient client, RoutingTable table, List<Value> found, List<NodeConnection> nodes, String cursor, PendingReply pending) {
+        if (!found.isEmpty()) {
+            Value.Text key = (Value.Text) found.get(client.loop().random().nextInt(found.size()));
+            pending.complete(client.writing(out -> out.blob(key.bytes())));
+        } else if (nodes.isEmpty() || client.isClosed()) {
+            pending.complete(client.writing(RespWriter::nothing));
+        } else {
+            NodeConnection first = nodes.get(0);
+            CompletableFuture<?> unused = Ask.send(first, "SCAN", cursor, "COUNT", "1000").thenAccept(reply -> {
+                List<Value> page = ((Value.Values) reply).values();
+                String next = page.get(0).toString();
+                List<Value> keys = new ArrayList<>(((Value.Values) page.get(1)).values());
+                keys.removeIf(key -> !isVisible(table, first.node(), key));
+                chooseOrSearch(client, table, keys, nodes.subList(next.equals("0") ? 1 : 0, nodes.size()), next, pending);
+            }).exceptionally(problem -> {
+                pending.error(Ask.Failed.of(problem).error());
+                return null;
+            });
+        }
+    }
+}

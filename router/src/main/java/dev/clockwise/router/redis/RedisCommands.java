@@ -1,0 +1,189 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.channels.SubscriptionHub;
+import dev.clockwise.router.client.ClientMemory;
+import dev.clockwise.router.client.Clients;
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the requests of one event loop's clients: checks each, has it planned, and sends the parts. Used in that loop. */
+public final class RedisCommands {
+    final FleetLoop loop;
+    final Planner planner;
+    final Clients<RedisClient> clients;
+    final Admission admission;
+    final ClientMemory memory;
+
+    private final Set<RedisClient> here = new LinkedHashSet<>();
+    private final LearnedCommands learned;
+    private final LocalCommands local;
+    private final BlockingCommands blocking;
+    private final KeyListing listing;
+    private final SubscriptionHub hub;
+
+    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Clients<RedisClient> clients, Admission admission, long mostBytes) {
+        this.loop = loop;
+        this.planner = planner;
+        this.learned = learned;
+        this.clients = clients;
+        this.admission = admission;
+        this.memory = new ClientMemory(mostBytes, here);
+        this.local = new LocalCommands(clients, new Login(admission.users()));
+        this.blocking = new BlockingCommands(loop, planner);
+        this.listing = new KeyListing(planner);
+        this.hub = new SubscriptionHub(loop);
+        loop.watch(this::tableChanged);
+    }
+
+    private void tableChanged(RoutingTable now) {
+        List.copyOf(here).forEach(client -> client.transaction().tableChanged(now));
+        blocking.tableChanged(now);
+    }
+
+    /** A client has come. {@code limits} bound each of its requests, and {@code sink} takes its replies. */
+    public RedisClient open(Limits limits, ReplySink sink) {
+        RedisClient client = new RedisClient(this, limits, sink);
+        here.add(client);
+        clients.add(client);
+        return client;
+    }
+
+    void left(RedisClient client) {
+        here.remove(client);
+        clients.remove(client);
+        blocking.left(client);
+    }
+
+    /** Serves a request and releases it. Returns false and leaves it alone if it must wait for the client's earlier replies. */
+    boolean serve(RedisClient client, Request request) {
+        CommandSpec found = learned.table().find(request);
+        if (found != null && client.inFlight() > 0 && !client.transaction().isOpen() && isServedAlone(found, request)) {
+            return false;
+        }
+        PendingReply pending = client.nextReply();
+        Node owner = null;
+        try {
+            CommandSpec spec = allowed(client, found, request);
+            RoutingTable table = loop.table();
+            if (spec.treatment(request) == Treatment.KEYED && !client.transaction().isOpen()) {
+                owner = planner.onlyOwner(table, spec, request);
+            }
+            if (owner != null) {
+                // The common case needs no plan: the call takes the request's own frame.
+                Call call = new RelayedCall(pending, request.frame(), spec.kind() == CommandKind.READ);
+                client.send(client.to(owner), call.countedAs(spec.kind()));
+            } else {
+                dispatch(client, table, spec, request, pending);
+            }
+        } catch (RefusedException refused) {
+            client.transaction().spoil();
+            pending.error(refused.error());
+        } finally {
+            if (owner == null) {
+                request.release();
+            }
+        }
+        return true;
+    }
+
+    /** Whether a command changes the connection, or goes another way than the commands before it. */
+    private static boolean isServedAlone(CommandSpec spec, Request request) {
+        return switch (spec.treatment(request)) {
+            case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
+            case LOCAL -> spec.name().equals("hello");
+            default -> false;
+        };
+    }
+
+    /** The command, if this client may send it now. */
+    private CommandSpec allowed(RedisClient client, @Nullable CommandSpec spec, Request request) {
+        if (spec == null) {
+            // A web page can make a browser send commands as lines of an HTTP request.
+            if (request.is(0, "post") || request.is(0, "host:")) {
+                client.end();
+                throw new RefusedException("ERR HTTP is not spoken here: the connection is closed, and nothing more is read");
+            }
+            throw new RefusedException(learned.table().unknown(request));
+        }
+        if (!spec.accepts(request.arguments())) {
+            throw new RefusedException(spec.arityError());
+        }
+        if (!client.isLoggedIn() && !Login.isOpen(spec)) {
+            throw new RefusedException(Login.REQUIRED);
+        }
+        String refusal = spec.treatment() == Treatment.REFUSED ? spec.refusal() : client.subscriptions().refusal(spec);
+        if (!refusal.isEmpty()) {
+            throw new RefusedException(refusal);
+        }
+        return spec;
+    }
+
+    private void dispatch(RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        boolean queued = client.transaction().isOpen() && !LocalCommands.isEnd(spec);
+        switch (queued ? Treatment.TRANSACTION : spec.treatment(request)) {
+            case KEYED, SPLIT, CHANNEL, ANY -> send(client, spec, planner.plan(table, spec, request), pending);
+            case EVERY -> {
+                switch (spec.name()) {
+                    case "keys" -> listing.keys(client, table, request, pending);
+                    case "randomkey" -> listing.randomKey(client, table, pending);
+                    case "script|kill", "function|kill" -> kill(client, spec, planner.plan(table, spec, request), pending);
+                    default -> send(client, spec, planner.plan(table, spec, request), pending);
+                }
+            }
+            case SCAN -> listing.scan(client, table, request, pending);
+            case TRANSACTION -> client.transaction().serve(table, spec, request, pending);
+            case BLOCKING -> blocking.serve(client, table, spec, request, pending);
+            case SUBSCRIBE -> client.subscriptions().serve(hub, table, spec, request, pending);
+            case LOCAL -> local.serve(client, spec, request, pending);
+            case REFUSED -> throw new RefusedException(spec.refusal());
+        }
+    }
+
+    /** Sends each part to its node. Their replies become the client's reply. */
+    private static void send(RedisClient client, CommandSpec spec, Plan plan, PendingReply pending) {
+        // A command for every node changes something if its reply only says that it is done.
+        boolean read = spec.treatment() == Treatment.EVERY ? plan.join() != Gather.FIRST && plan.join() != Gather.ANY : spec.kind() == CommandKind.READ;
+        int count = plan.parts().size();
+        JoinedReply joined = count == 1 && plan.join() == Gather.NONE ? null : new JoinedReply(pending, replies -> ReplyJoins.join(spec, plan, replies, client), count);
+        for (int i = 0; i < count; i++) {
+            Plan.Part part = plan.parts().get(i);
+            Call call = joined == null ? new RelayedCall(pending, part.frame(), read) : joined.call(i, part.frame(), read);
+            NodeConnection connection = client.to(part.node());
+            client.send(connection, call.countedAs(spec.kind()));
+            part.followUps().forEach(followUp -> followUp.accept(connection));
+        }
+    }
+
+    /** Stops a script. That needs new connections, because the script may hold up a shared one. */
+    private void kill(RedisClient client, CommandSpec spec, Plan plan, PendingReply pending) {
+        client.awaitReplies();
+        JoinedReply joined = new JoinedReply(pending, replies -> ReplyJoins.join(spec, plan, replies, client), plan.parts().size());
+        for (int i = 0; i < plan.parts().size(); i++) {
+            Plan.Part part = plan.parts().get(i);
+            NodeConnection connection = loop.exclusive(part.node(), RedisProtocol.CONTROL);
+            connection.send(joined.call(i, part.frame(), false).countedAs(spec.kind()));
+            connection.close();
+        }
+    }
+}

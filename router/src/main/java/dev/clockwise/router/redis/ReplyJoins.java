@@ -1,0 +1,230 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongBinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** How replies of several nodes become one, for each command that goes to several. Stateless. */
+final class ReplyJoins {
+
+    /** Joins that give a reply although some node gave an error. */
+ private static final Set<Gather> TOLERANT = Set.of(Gather.MERGE, Gather.ANY, Gather.INFO);
+
+ private ReplyJoins() {}
+
+    /** One reply, which the caller owns. The replies of the parts stay as they are. */
+    static ByteBuf join(CommandSpec spec, Plan plan, ByteBuf[] replies, RedisClient client) {
+        ByteBuf error = first(replies, true);
+        if (error != null && !TOLERANT.contains(plan.join())) {
+            return failed(spec, replies, error, client);
+        }
+        return switch (plan.join()) {
+            case MERGE -> merged(replies, plan.partOfKey(), client);
+            case SUM -> number(replies, client, Long::sum);
+            case LARGEST -> number(replies, client, Math::max);
+            case FIRST, NONE, ANY, CHANCE -> firstGood(replies);
+            case CONCAT -> concatenated(replies, client);
+            case UNION -> united(replies, client);
+            case SMALLEST -> smallest(replies, client);
+            case SUM_BY_NAME -> summedByName(replies, client);
+            case INFO -> info(replies, client);
+        };
+    }
+
+
+
+
+
+    /** The first reply that is an error, or the first that is none; null if there is no such. */
+    private static @Nullable ByteBuf first(ByteBuf[] replies, boolean error) {
+        for (ByteBuf reply : replies) {
+            if (isError(reply) == error) {
+                return reply;
+            }
+        }
+        return null;
+    }
+
+    /** An error of one node; of what changes something it also says how many others did their part. */
+    private static ByteBuf failed(CommandSpec spec, ByteBuf[] replies, ByteBuf error, RedisClient client) {
+        long done = Arrays.stream(replies).filter(reply -> !isError(reply)).count();
+        if (done == 0 || !isChange(spec) || error.getByte(error.readerIndex()) != '-') {
+            return error.retainedDuplicate();
+        }
+        String text = error.toString(error.readerIndex() + 1, error.readableBytes() - 3, StandardCharsets.UTF_8);
+        return client.writing(
+                out -> out.error(text + "; " + done + " of " + replies.length + " nodes did their part"));
+    }
+
+    /** Whether something is done of which it matters where: to keys, or a script that each node is given. */
+    private static boolean isChange(CommandSpec spec) {
+        return switch (spec.kind()) {
+            case OVERWRITE, MODIFY, DELETE -> true;
+            case KEYLESS -> spec.gather() == Gather.FIRST;
+            case READ -> false;
+        };
+    }
+
+    /** What those say that can be reached: who asks wants to know above all when something is wrong. */
+    private static ByteBuf info(ByteBuf[] replies, RedisClient client) {
+        ByteBuf[] good = Arrays.stream(replies).filter(reply -> !isError(reply)).toArray(ByteBuf[]::new);
+        return good.length == 0
+                ? replies[0].retainedDuplicate()
+                : InfoText.merged(good, replies.length - good.length, client);
+    }
+
+    private static boolean isError(ByteBuf reply) { return RedisProtocol.RESP3.isError(reply); }
+
+    private static ByteBuf number(ByteBuf[] replies, RedisClient client, LongBinaryOperator together) {
+        long result = number(replies[0]);
+        for (int i = 1; i < replies.length; i++) {
+            result = together.applyAsLong(result, number(replies[i]));
+        }
+        long number = result;
+        return client.writing(out -> out.integer(number));
+    }
+
+    private static long number(ByteBuf reply) {
+        if (ValueParser.parse(reply) instanceof Value.Number number) {
+            return number.number();
+        }
+        throw new IllegalArgumentException("a number was expected");
+    }
+
+    /** The values of a reply that must have several. */
+    static List<ByteBuf> elements(ByteBuf reply) {
+        byte type = reply.getByte(reply.readerIndex());
+        if (type != '*' && type != '~') {
+            throw new IllegalArgumentException("several values were expected");
+        }
+        return ValueParser.elements(reply);
+    }
+
+    /** If all are errors, the most telling one: a node whose script cannot be killed matters more than the idle ones. */
+    private static ByteBuf firstGood(ByteBuf[] replies) {
+        ByteBuf good = first(replies, false);
+        if (good != null) {
+            return good.retainedDuplicate();
+        }
+        return Arrays.stream(replies).filter(error -> !error.toString(StandardCharsets.UTF_8).startsWith("-NOTBUSY")).findFirst().orElse(replies[0]).retainedDuplicate();
+    }
+
+
+
+    private static ByteBuf concatenated(ByteBuf[] replies, RedisClient client) {
+        List<ByteBuf> all = new ArrayList<>();
+        for (ByteBuf reply : replies) {
+            all.addAll(elements(reply));
+        }
+        return array(all, client);
+    }
+
+    private static ByteBuf united(ByteBuf[] replies, RedisClient client) {
+        Set<ByteBuffer> seen = new LinkedHashSet<>();
+        List<ByteBuf> all = new ArrayList<>();
+        for (ByteBuf reply : replies) {
+            for (ByteBuf element : elements(reply)) {
+                if (seen.add(element.nioBuffer())) {
+                    all.add(element);
+                }
+            }
+        }
+        return array(all, client);
+    }
+
+    static ByteBuf array(List<ByteBuf> elements, RedisClient client) {
+        return client.writing(out -> {
+            out.array(elements.size());
+            elements.forEach(out::raw);
+        });
+    }
+
+    /**
+     * Values in the order of the keys; an error stands in the place of each key of its node, and for each key of a node
+     * that does not reply with as many values as it was asked for.
+     */
+    private static ByteBuf merged(ByteBuf[] replies, int[] partOfKey, RedisClient client) {
+        int[] asked = new int[replies.length];
+        for (int part : partOfKey) {
+            asked[part]++;
+        }
+        List<List<ByteBuf>> elements = new ArrayList<>();
+        for (int part = 0; part < replies.length; part++) {
+            List<ByteBuf> of = isError(replies[part]) ? List.of() : valuesOf(replies[part], asked[part]);
+            elements.add(of);
+        }
+        int[] next = new int[replies.length];
+        return client.writing(out -> {
+            out.array(partOfKey.length);
+            for (int part : partOfKey) {
+                List<ByteBuf> of = elements.get(part);
+                if (!of.isEmpty()) {
+                    out.raw(of.get(next[part]++));
+                } else if (isError(replies[part])) {
+                    out.raw(replies[part]);
+                } else {
+                    out.error(PendingReply.NO_SUCH_REPLY);
+                }
+            }
+        });
+    }
+
+    /** The values of a reply; none if it has another number of them than were asked for. */
+    private static List<ByteBuf> valuesOf(ByteBuf reply, int asked) {
+        byte type = reply.getByte(reply.readerIndex());
+        List<ByteBuf> elements = type == '*' ? ValueParser.elements(reply) : List.of();
+        return elements.size() == asked ? elements : List.of();
+    }
+
+    private static ByteBuf smallest(ByteBuf[] replies, RedisClient client) {
+        List<Long> least = new ArrayList<>();
+        for (ByteBuf reply : replies) {
+            List<ByteBuf> numbers = elements(reply);
+            for (int i = 0; i < numbers.size(); i++) {
+                long number = number(numbers.get(i));
+                if (i == least.size()) {
+                    least.add(number);
+                } else {
+                    least.set(i, Math.min(least.get(i), number));
+                }
+            }
+        }
+        return client.writing(out -> {
+            out.array(least.size());
+            least.forEach(out::integer);
+        });
+    }
+
+    private static ByteBuf summedByName(ByteBuf[] replies, RedisClient client) {
+        Map<ByteBuffer, Long> sums = new LinkedHashMap<>();
+        Map<ByteBuffer, ByteBuf> names = new LinkedHashMap<>();
+        for (ByteBuf reply : replies) {
+            List<ByteBuf> elements = elements(reply);
+            for (int i = 0; i + 1 < elements.size(); i += 2) {
+                ByteBuffer name = elements.get(i).nioBuffer();
+                names.putIfAbsent(name, elements.get(i));
+                sums.merge(name, number(elements.get(i + 1)), Long::sum);
+            }
+        }
+        return client.writing(out -> {
+            out.array(2 * names.size());
+            names.forEach((name, bytes) -> out.raw(bytes).integer(sums.getOrDefault(name, 0L)));
+        });
+    }
+}

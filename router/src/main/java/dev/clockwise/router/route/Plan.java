@@ -1,0 +1,27 @@
+package dev.clockwise.router.route;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.wire.command.Gather;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * What one request asks of which nodes.
+ *
+ * @param parts one for each node
+ * @param join how their replies become one; {@link Gather#NONE} if the only reply is passed on as it is
+ * @param partOfKey the part of each key, if the request was cut by its keys; else empty
+ */
+public record Plan(List<Part> parts, Gather join, @SuppressWarnings("ArrayRecordComponent") int[] partOfKey) {
+
+    /**
+     * What one node is sent.
+     *
+     * @param node the node
+     * @param frame the command; whoever sends it owns it
+     * @param followUps what the key policy wants done right after it is sent
+     */
+    public record Part(Node node, ByteBuf frame, List<Consumer<NodeConnection>> followUps) {}
+}

@@ -1,0 +1,119 @@
+package dev.clockwise.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.redis.Admission;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.file.FileTopologySource;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import dev.clockwise.wire.resp.RespWriter;
+import dev.clockwise.wire.resp.Value;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.ManualIoEventLoop;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalIoHandler;
+import io.netty.channel.local.LocalServerChannel;
+import io.netty.util.concurrent.MockTicker;
+import io.netty.util.concurrent.Ticker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The whole router runs in the test's thread, on a clock and a network of the test's own. */
+class VirtualClockTest implements Environment {
+    private final MockTicker clock = Ticker.newMockTicker();
+    private final ManualIoEventLoop loop = new ManualIoEventLoop(null, Thread.currentThread(), LocalIoHandler.newFactory(), clock);
+    private final RandomGenerator random = new SplittableRandom(1);
+
+    @Override
+    public List<EventLoop> loops() { return List.of(loop); }
+
+    @Override
+    public RandomGenerator random() { return random; }
+
+    @Override
+    public ChannelFuture connect(EventLoop in, NodeAddress address, Duration timeout, ChannelHandler handler) {
+        return new Bootstrap().group(in).channel(LocalChannel.class).handler(handler).connect(new LocalAddress(address.host()));
+    }
+
+    private void pass(int minutes) {
+        clock.advance(minutes, TimeUnit.MINUTES);
+        while (loop.runNow() > 0) {
+            // until nothing is left to do
+        }
+    }
+
+    /** Answers nil to everything but INCR, which it never answers. */
+    @ChannelHandler.Sharable
+    private static final class EmptyNode extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            RequestReader reader = new RequestReader(Limits.DEFAULT);
+            for (Request request = reader.read(bytes); request != null; request = reader.read(bytes)) {
+                if (!request.is(0, "incr")) {
+                    ChannelFuture unused = context.writeAndFlush(RedisProtocol.RESP2.write(RespWriter::nothing));
+                }
+                request.release();
+            }
+            bytes.release();
+        }
+    }
+
+    @Test
+    void aTimeoutOfAnHourEndsWhenTheTestSaysSo(@TempDir Path folder) throws IOException {
+        Channel node = new ServerBootstrap().group(loop).channel(LocalServerChannel.class).childHandler(new EmptyNode()).bind(new LocalAddress("a")).channel();
+        pass(0);
+        Path file = Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))), DocumentFormat.YAML));
+        FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofHours(1))).withChecks(new Checks(null, 3, 3));
+        try (TopologySource source = FileTopologySource.open(file);
+                RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
+            FleetLoop nodes = router.fleet().loops().get(0);
+            Connection client = new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN, Long.MAX_VALUE), Limits.DEFAULT));
+            CompletableFuture<Value> answered = client.send("GET", "user:42");
+            CompletableFuture<String> lost = client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));
+            pass(0);
+            assertThat(answered).isCompletedWithValue(new Value.Nothing());
+            pass(59);
+            assertThat(lost).isNotDone();
+            pass(2);
+            assertThat(lost.getNow("")).contains("OUTCOMEUNKNOWN");
+        } finally {
+            ChannelFuture unused = node.close();
+            pass(0);
+        }
+    }
+}
