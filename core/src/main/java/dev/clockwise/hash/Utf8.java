@@ -16,6 +16,7 @@ public final class Utf8 {
     private static final ThreadLocal<Utf8> OF_THREAD = ThreadLocal.withInitial(Utf8::new);
 
     private byte[] bytes = new byte[256];
+    private char[] characters = new char[bytes.length / 3];
     private int length;
 
     private Utf8() {}
@@ -50,11 +51,15 @@ public final class Utf8 {
         int chars = text.length();
         if (bytes.length < 3L * chars) {
             bytes = new byte[Math.multiplyExact(3, chars)];
+            characters = new char[chars];
         }
         byte[] out = bytes;
+        // One bulk copy first: a loop over charAt made a lookup half as slow again, depending on what was inlined.
+        char[] in = characters;
+        text.getChars(0, chars, in, 0);
         int all = 0;
         for (int i = 0; i < chars; i++) {
-            char c = text.charAt(i);
+            char c = in[i];
             all |= c;
             out[i] = (byte) c;
         }
