@@ -8,7 +8,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -25,6 +27,7 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
     private final Channel channel;
     private final Outgoing outgoing;
     private final C session;
+ private boolean heard;
 
     /** A client that has just come. {@code open} makes its session, which gives its replies to this. */
     public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, C> open) {
@@ -40,7 +43,18 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        session.received((ByteBuf) message);
+        if (!heard) {
+            // Not earlier: a client that leaves in the TLS handshake is closed at once.
+            heard = true;
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        }
+        session.received((ByteBuf) message); }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            session.inputEnded();
+        }
     }
 
     @Override

@@ -31,7 +31,8 @@ public abstract class ClientSession {
 
     private boolean serving;
     private boolean resting;
-    private boolean ending;
+    private boolean inputEnded;
+ private boolean ending;
     private boolean closed;
     private @Nullable NodeConnection unwritable;
 
@@ -75,6 +76,17 @@ public abstract class ClientSession {
         memory.grew(Math.max(0, requestBytes() - before));
     }
 
+    /** The client has closed its side. All its whole requests are still served, and then the session ends. */
+    protected void inputEnded() {
+        inputEnded = true;
+        serve();
+    }
+
+    /** Whether the client has closed its side. It may still read, or it may be gone. */
+    public boolean hasInputEnded() {
+        return inputEnded;
+    }
+
     /** Serves the requests that have arrived, as many as may be in flight. */
     private void serve() {
         if (serving || closed) {
@@ -90,7 +102,8 @@ public abstract class ClientSession {
         } finally {
             serving = false;
         }
-        sink.read(!isFull());
+        if (inputEnded && !isFull()) { end(); }
+ sink.read(!isFull());
     }
 
     /** Whether no more requests may be served now. */

@@ -54,7 +54,10 @@ public final class JoinedReply {
             }
 
             @Override
-            protected boolean isAbandoned() {
+ protected Object sender() { return pending.session(); }
+
+@Override
+ protected boolean isAbandoned() {
                 return pending.session().isClosed();
             }
         };

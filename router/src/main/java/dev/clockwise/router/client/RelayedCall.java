@@ -31,7 +31,10 @@ public class RelayedCall extends Call {
     }
 
     @Override
-    protected boolean isAbandoned() {
+ protected Object sender() { return pending.session(); }
+
+@Override
+ protected boolean isAbandoned() {
         return pending.session().isClosed();
     }
 }

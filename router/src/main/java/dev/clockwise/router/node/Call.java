@@ -56,6 +56,16 @@ public abstract class Call {
         return false;
     }
 
+    /** Who sent it; null for the router itself. */
+    protected @Nullable Object sender() {
+        return null;
+    }
+
+    /** Whether it only reads. */
+    final boolean isRead() {
+        return repeatable;
+    }
+
     /** Whether the node may reply as late as it likes: it blocks. */
     protected boolean mayTakeLong() {
         return false;

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -122,8 +123,12 @@ final class PendingCalls {
         waiting.clear();
         sent.clear();
         late.clear();
+        // A read must not see a write that its client sent after it.
+        IdentityHashMap<@Nullable Object, Call> lastWrite = new IdentityHashMap<>();
+        unanswered.stream().filter(call -> !call.isRead()).forEach(call -> lastWrite.put(call.sender(), call));
         for (Call call : unanswered) {
-            if (call.mayRepeat()) {
+            lastWrite.remove(call.sender(), call);
+            if (call.mayRepeat() && !lastWrite.containsKey(call.sender())) {
                 waiting.add(call);
                 waitingBytes += call.size();
             } else {

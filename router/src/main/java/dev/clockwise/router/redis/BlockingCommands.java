@@ -21,6 +21,7 @@ import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,9 +64,23 @@ final class BlockingCommands {
         Wait wait = new Wait(command, request, loop.pool().borrow(node, command.client().protocol()));
         waits.put(command.client(), wait);
         wait.connection.send(wait.countedAs(command.spec().kind()));
+ if (command.client().hasInputEnded()) { inputEnded(command.client()); } }
+
+    /** A client has closed its side, and may be gone. As at Redis, it gets an element that is there, but waits for none. */
+    void inputEnded(RedisClient client) {
+        Wait wait = waits.get(client);
+        if (wait != null && !wait.recalled) {
+            wait.recalled = true;
+            unblock(new ArrayList<>(List.of(wait)));
+        }
     }
 
     private void sendAgain(Command command) {
+        if (command.client().hasInputEnded()) {
+            command.client().end();
+            command.pending().complete(Unpooled.EMPTY_BUFFER);
+            return;
+        }
         long waited = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.since());
         Request request = RequestReader.request(ByteBufAllocator.DEFAULT, BlockTimeout.shortened(command.spec().name(), command.words(), waited));
         try {
@@ -89,8 +104,8 @@ final class BlockingCommands {
         Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
         for (Wait wait : waits.values()) {
             Node node = wait.connection.node();
-            if (!wait.moved && !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY))) {
-                wait.moved = true;
+            if (!wait.recalled && !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY))) {
+                wait.recalled = true;
                 moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>()).add(wait);
             }
         }
@@ -103,7 +118,9 @@ final class BlockingCommands {
         if (moved.isEmpty()) {
             return;
         }
-        NodeConnection control = loop.exclusive(moved.get(0).connection.node(), RedisProtocol.CONTROL);
+        Node node = moved.get(0).connection.node();
+ boolean left = loop.shared(node).isEmpty();
+ NodeConnection control = left ? loop.exclusive(node, RedisProtocol.CONTROL) : loop.to(node);
         List<CompletableFuture<?>> answers = new ArrayList<>();
         for (Wait wait : moved) {
             ConnectionId id = wait.connection.id();
@@ -117,7 +134,7 @@ final class BlockingCommands {
                 wait.connection.abort();
             }
         }
-        control.close();
+        if (left) { control.close(); }
         CompletableFuture<?> unused = Stages.all(answers).whenComplete((done, problem) -> loop.after(RETRY_NANOS, () -> unblock(moved)));
     }
 
@@ -126,7 +143,9 @@ final class BlockingCommands {
         private final Command command;
         private final List<byte[]> keys;
         private final NodeConnection connection;
-        private boolean moved;
+        
+/** Whether the node is told to unblock it. */
+private boolean recalled;
 
         Wait(Command command, Request request, NodeConnection connection) {
             super(command.pending(), request.frame().retainedDuplicate(), false);
@@ -143,12 +162,12 @@ final class BlockingCommands {
         @Override
         protected void answered(ByteBuf reply) {
             waits.remove(command.client());
-            if (moved) {
+            if (recalled) {
                 connection.close(); // a late UNBLOCK must not hit its next user
             } else {
                 loop.pool().giveBack(connection);
             }
-            if (moved && connection.protocol().isError(reply) && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
+            if (recalled && connection.protocol().isError(reply) && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
                 reply.release();
                 sendAgain(command);
             } else {

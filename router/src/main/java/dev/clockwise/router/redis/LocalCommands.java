@@ -69,7 +69,7 @@ final class LocalCommands {
     }
 
     private static void reset(RedisClient client, PendingReply pending) {
-        client.transaction().reset();
+        client.awaitReplies(); client.transaction().reset();
         
         client.version(RespWriter.RESP2);
         client.name("");

@@ -74,7 +74,10 @@ public final class RedisClient extends ClientSession {
     }
 
     @Override
-    protected void release() {
+ protected void inputEnded() { commands.inputEnded(this); super.inputEnded(); }
+
+@Override
+ protected void release() {
         commands.left(this);
         transaction.close();
         subscriptions.leaveAll(() -> {});

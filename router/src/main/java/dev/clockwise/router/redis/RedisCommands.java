@@ -69,7 +69,9 @@ public final class RedisCommands {
         return client;
     }
 
-    void left(RedisClient client) {
+    void inputEnded(RedisClient client) { blocking.inputEnded(client); }
+
+ void left(RedisClient client) {
         here.remove(client);
         clients.remove(client);
         blocking.left(client);
@@ -111,7 +113,7 @@ public final class RedisCommands {
     private static boolean isServedAlone(CommandSpec spec, Request request) {
         return switch (spec.treatment(request)) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
-            case LOCAL -> spec.name().equals("hello");
+            case LOCAL -> spec.name().equals("hello") || spec.name().equals("auth") || spec.name().equals("reset");
             default -> false;
         };
     }

@@ -1,0 +1,89 @@
+package dev.clockwise.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A pipeline has the effect that it has at Redis, also when it ends early, resets or loses its node. */
+class PipelineOrderTest {
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static byte[] lines(String commands) {
+        return commands.replace(";", "\r\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Does what {@code printf … | nc -N} does. */
+    private static String sendAndEnd(int port, String commands) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(lines(commands));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    @Test
+    void aHalfClosedClientGetsWhatRedisGives() throws Exception {
+        try (RedisServer alone = RedisServer.start();
+                TestFleet fleet = TestFleet.ofServers(folder, 2)) {
+            for (String commands : List.of("INCR n;".repeat(1000), "", "MULTI;INCR n;EXEC;MGET n a b c;", "MULTI;INCR n;", "GET n;INCR n",
+                    "RPUSH q a;BLPOP q 0;INCR n;", "INCR n;BLPOP q 0;INCR n;", "RPUSH q b;LLEN q;GET n;", "SUBSCRIBE news;")) {
+                assertThat(sendAndEnd(fleet.port(), commands)).as("%.40s", commands).isEqualTo(sendAndEnd(alone.port(), commands));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RESET", "HELLO 2"})
+    void aWriteDoesNotOvertakeAcrossAChangeOfTheConnection(String change) throws Exception {
+        try (TestFleet fleet = TestFleet.ofServers(folder, 1);
+                Talk client = fleet.talk()) {
+            for (int round = 0; round < 50; round++) {
+                client.send(lines("HELLO 3;SET k " + "first".repeat(8000) + ";" + change + ";SET k second;"));
+                for (int i = 0; i < 4; i++) {
+                    assertThat(client.read()[0]).isNotEqualTo((byte) '-');
+                }
+                assertThat(client.ask("STRLEN k")).isEqualTo(":6\r\n");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LRANGE q 0 -1", "KEYS q", "SCAN 0", "DBSIZE"})
+    void aReadIsNotSentAgainAfterALaterWriteOfItsClient(String read) throws Exception {
+        try (RedisServer server = RedisServer.start();
+                FaultProxy line = FaultProxy.start(server.port());
+                TestFleet fleet = TestFleet.of(folder, List.of(line.port()), Duration.ofSeconds(30));
+                Talk direct = server.connect();
+                Talk client = fleet.talk()) {
+            assertThat(client.ask("RPUSH q a")).isEqualTo(":1\r\n");
+            line.become(Fault.MUTE);
+            client.send(lines(read + ";DEL q;LLEN q;"));
+            await().untilAsserted(() -> assertThat(direct.ask("INFO commandstats")).contains("cmdstat_llen"));
+            server.signal("STOP");
+            line.become(Fault.NONE);
+            line.resetAll();
+            server.signal("CONT");
+
+            assertThat(client.read()).asString(StandardCharsets.US_ASCII).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(client.read()).asString(StandardCharsets.US_ASCII).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(client.readNumber()).as("nothing came after this read, so it is sent again").isZero();
+        }
+    }
+}
