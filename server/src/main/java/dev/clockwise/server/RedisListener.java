@@ -8,7 +8,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
 import dev.clockwise.router.redis.RedisClient;
 import dev.clockwise.router.redis.RedisRouter;
-import dev.clockwise.server.front.Front;
+import dev.clockwise.server.front.ClientAcceptor;
 import dev.clockwise.server.front.Refusals;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.topology.TopologySource;
@@ -43,7 +43,7 @@ public final class RedisListener implements AutoCloseable {
     private final RedisRouter router;
     private final String cluster;
     private final int mostClients;
-    private final Front front;
+    private final ClientAcceptor acceptor;
     private final Channel channel;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
@@ -58,7 +58,7 @@ public final class RedisListener implements AutoCloseable {
         this.router = router;
         cluster = options.cluster();
         mostClients = options.front().limits().clients();
-        front = new Front(
+        acceptor = new ClientAcceptor(
                 router, options.front(), threads.background().passwords());
         ServerBootstrap bootstrap = new ServerBootstrap();
         threads.loops().keepAlive(bootstrap);
@@ -69,7 +69,7 @@ public final class RedisListener implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNREAD_REPLIES)
-                .childHandler(front)
+                .childHandler(acceptor)
                 .bind(options.address())
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -160,7 +160,7 @@ public Fleet fleet() { return router.fleet();
 
     /** How many clients it refused or closed. */
     public Refusals refusals() {
-        return front.refusals();
+        return acceptor.refusals();
     }
 
     /**

@@ -20,7 +20,7 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final RedisClient session;
     private final ClientLimits limits;
-    private final Rounds rounds;
+    private final TimeoutSweep sweep;
     private final Refusals refusals;
 
     private long bytes;
@@ -42,11 +42,11 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
 
     private long bytesLooked;
 
-    ClientGuard(Channel channel, RedisClient session, ClientLimits limits, Rounds rounds, Refusals refusals) {
+    ClientGuard(Channel channel, RedisClient session, ClientLimits limits, TimeoutSweep sweep, Refusals refusals) {
         this.channel = channel;
         this.session = session;
         this.limits = limits;
-        this.rounds = rounds;
+        this.sweep = sweep;
         this.refusals = refusals;
         long now = System.nanoTime();
         loggedInAt = now;
@@ -57,12 +57,12 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        rounds.add(this);
+        sweep.add(this);
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        rounds.remove(this);
+        sweep.remove(this);
     }
 
     @Override
@@ -150,7 +150,7 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
     }
 
     private void end(Refusal why) {
-        rounds.remove(this);
+        sweep.remove(this);
         refusals.add(why, channel.remoteAddress());
         Future<?> unused = channel.close();
     }

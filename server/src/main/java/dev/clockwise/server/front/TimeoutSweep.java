@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Looks at all clients of an event loop from time to time: one timer for all of them, and none while there are none.
  * Used in that loop.
  */
-final class Rounds {
+final class TimeoutSweep {
 
     private static final long SHORTEST_NANOS = 10_000_000;
     private static final long LONGEST_NANOS = 1_000_000_000;
@@ -21,8 +21,8 @@ final class Rounds {
     private final Set<ClientGuard> guards = new LinkedHashSet<>();
     private boolean running;
 
-    /** Rounds that notice within a quarter of this time, or a second. */
-    Rounds(EventLoop loop, Duration shortest) {
+    /** A sweep that notices a timeout within a quarter of this time, or a second. */
+    TimeoutSweep(EventLoop loop, Duration shortest) {
         this.loop = loop;
         this.periodNanos = Math.max(SHORTEST_NANOS, Math.min(LONGEST_NANOS, shortest.toNanos() / 4));
     }
@@ -40,10 +40,10 @@ final class Rounds {
     }
 
     private void next() {
-        Future<?> unused = loop.schedule(this::round, periodNanos, TimeUnit.NANOSECONDS);
+        Future<?> unused = loop.schedule(this::sweep, periodNanos, TimeUnit.NANOSECONDS);
     }
 
-    private void round() {
+    private void sweep() {
         long now = System.nanoTime();
         for (ClientGuard guard : guards.toArray(new ClientGuard[0])) {
             guard.look(now);

@@ -24,25 +24,25 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Lets clients in to a router, or not. Its state is safe for any thread. */
-public final class Front extends ChannelInitializer<Channel> {
+public final class ClientAcceptor extends ChannelInitializer<Channel> {
 
     private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /** What the clients of one event loop share. */
-    private record Hall(FleetLoop router, RedisCommands commands, Rounds rounds) {}
+    private record LoopServices(FleetLoop router, RedisCommands commands, TimeoutSweep sweep) {}
 
     private final FrontOptions options;
     private final Limits limits;
     private final Refusals refusals = new Refusals();
     private final AtomicInteger present = new AtomicInteger();
-    private final Map<EventLoop, Hall> halls = new HashMap<>();
+    private final Map<EventLoop, LoopServices> servicesByLoop = new HashMap<>();
 
     /**
-     * The front of a router.
+     * Accepts clients for a router.
      *
      * @param passwords checks passwords, which takes long
      */
-    public Front(RedisRouter router, FrontOptions options, Executor passwords) {
+    public ClientAcceptor(RedisRouter router, FrontOptions options, Executor passwords) {
         this.options = options;
         this.limits = options.limits().ofRequests();
         Users users = options.users().isEmpty() ? Users.NONE : new PasswordUsers(options.users(), passwords, refusals);
@@ -51,12 +51,12 @@ public final class Front extends ChannelInitializer<Channel> {
 // Clients may make the router hold a quarter of its memory.
 long memory = Runtime.getRuntime().maxMemory() / 4 / loops.size();
         for (FleetLoop loop : loops) {
-            halls.put(
+            servicesByLoop.put(
                     loop.loop(),
-                    new Hall(
+                    new LoopServices(
                             loop,
                             router.commands(loop, admission, memory),
-                            new Rounds(loop.loop(), options.limits().shortest())));
+                            new TimeoutSweep(loop.loop(), options.limits().shortest())));
         }
     }
 
@@ -83,10 +83,10 @@ long memory = Runtime.getRuntime().maxMemory() / 4 / loops.size();
                     .addLast(options.tls()
                             .handler(client.alloc(), options.limits().handshake()));
         }
-        Hall hall = Objects.requireNonNull(halls.get(client.eventLoop()));
-        ClientChannel<RedisClient> channel = new ClientChannel<>(client, hall.router, sink -> hall.commands.open(limits, sink));
+        LoopServices services = Objects.requireNonNull(servicesByLoop.get(client.eventLoop()));
+        ClientChannel<RedisClient> channel = new ClientChannel<>(client, services.router, sink -> services.commands.open(limits, sink));
         client.pipeline()
-                .addLast(new ClientGuard(client, channel.session(), options.limits(), hall.rounds, refusals), channel);
+                .addLast(new ClientGuard(client, channel.session(), options.limits(), services.sweep, refusals), channel);
     }
 
     private boolean isAllowed(Channel client) {
