@@ -13,6 +13,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.topology.text",
                         "dev.clockwise.topology.json",
                         "dev.clockwise.topology.document",
+                        "dev.clockwise.topology.store",
                         "dev.clockwise.topology",
                         "dev.clockwise.topology.file"),
                 List.of(

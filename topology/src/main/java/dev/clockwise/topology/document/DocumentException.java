@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The message never holds a line break or a control character, whatever the document holds. Immutable.
  */
-public final class DocumentException extends IllegalArgumentException {
+public class DocumentException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1;
 

@@ -1,0 +1,102 @@
+package dev.clockwise.topology.document;
+
+import dev.clockwise.Topology;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * All that one topology document says. Immutable.
+ *
+ * @param version rises with every publish; the epoch of the topology rises only with who owns what
+ * @param topology who owns the keys now
+ * @param state how far a move has come
+ * @param next who owns the keys after the move; present unless the state is plain
+ * @param deadline from when anybody may end the hold; present only while holding
+ */
+public record Revision(
+        long version, Topology topology, State state, Optional<Topology> next, Optional<Instant> deadline) {
+
+    /** How far a move has come. */
+    public enum State {
+        /** No keys move. */
+        PLAIN,
+        /** Keys are copied to their next owners. Their present owners serve them. */
+        COPYING,
+        /** Commands for the keys that move must wait for the switch. */
+        HOLDING;
+
+        /** The state as documents spell it. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Refuses parts that do not fit together. */
+    public Revision {
+        if (version < 0) {
+            throw new IllegalArgumentException("version must be 0 or more (was " + version + ")");
+        }
+        requireField("next", state, state != State.PLAIN, next.isPresent());
+        requireField("deadline", state, state == State.HOLDING, deadline.isPresent());
+        if (next.isPresent() && next.get().epoch() <= topology.epoch()) {
+            throw new IllegalArgumentException("the epoch of next must be above " + topology.epoch() + " (was "
+                    + next.get().epoch() + "): raise it");
+        }
+    }
+
+    private static void requireField(String field, State state, boolean needed, boolean present) {
+        if (needed != present) {
+            throw new IllegalArgumentException("state " + state.word() + (needed ? " must have " : " must not have ")
+                    + field + (needed ? ": add it" : ": remove it") + ", or change the state");
+        }
+    }
+
+    /** A plain revision whose version is the epoch, as in a document that names no version. */
+    public static Revision of(Topology topology) {
+        return of(topology.epoch(), topology);
+    }
+
+    /** A plain revision. */
+    public static Revision of(long version, Topology topology) {
+        return new Revision(version, topology, State.PLAIN, Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * The plain revision that follows this one. The epoch of {@code changed} is ignored: the present epoch stays if the
+     * placement fingerprint stays, and else rises by one.
+     */
+    public Revision then(Topology changed) {
+        boolean sameOwners = changed.placementFingerprint().equals(topology.placementFingerprint());
+        return of(nextVersion(), changed.withEpoch(sameOwners ? topology.epoch() : topology.nextEpoch()));
+    }
+
+    /** The revision that follows this one and begins to copy keys to their owners in {@code target}. */
+    public Revision thenCopying(Topology target) {
+        Optional<Topology> after = Optional.of(target.withEpoch(topology.nextEpoch()));
+        return new Revision(nextVersion(), topology, State.COPYING, after, Optional.empty());
+    }
+
+    /** The revision that follows this copying one and holds the keys that move. */
+    public Revision thenHolding(Instant until) {
+        return new Revision(nextVersion(), topology, State.HOLDING, next, Optional.of(until));
+    }
+
+    /** The same under another version. */
+    public Revision withVersion(long other) {
+        return new Revision(other, topology, state, next, deadline);
+    }
+
+    /** The same with another topology. */
+    public Revision withTopology(Topology other) {
+        return new Revision(version, other, state, next, deadline);
+    }
+
+    private long nextVersion() {
+        if (version == Long.MAX_VALUE) {
+            throw new IllegalStateException("a topology at the last version, " + version
+                    + ", cannot change: stop all routers and set a lower version; the topology is unchanged");
+        }
+        return version + 1;
+    }
+}

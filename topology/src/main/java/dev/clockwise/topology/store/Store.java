@@ -1,0 +1,67 @@
+package dev.clockwise.topology.store;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one document and its history entries, as bytes. Safe for any thread.
+ *
+ * <p>A store can be made while its servers are away. Calls wait for their answer, but only some seconds. They throw
+ * {@link StoreException} when the store is away or refuses.
+ */
+public interface Store extends AutoCloseable {
+
+    /**
+     * A document as it was read.
+     *
+     * @param stamp differs after each write; only the store that made it looks into it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // documents are large, and nobody changes or compares them
+    record Content(byte[] bytes, Object stamp) {}
+
+    /** Hears of a store. Both methods return at once, so any thread may call them. */
+    interface Watcher {
+
+        /**
+         * The document may have changed. Also called each time the watch begins to work: at first, and after the store
+         * was away. A call too many does no harm.
+         */
+        void onChange();
+
+        /** Changes cannot be seen now. The store tries again by itself. */
+        void onAway(StoreException problem);
+    }
+
+    /** What messages call this store. It holds no secret. */
+    String name();
+
+    /** The document, with every write that ended before this call; empty if there is none. */
+    Optional<Content> read();
+
+    /**
+     * Replaces the document if nobody wrote since it was read, and changes the history in the same step. A write that
+     * may have arrived is never sent again: it ends in a {@link StoreException}.
+     *
+     * @param expected what {@link #read} gave; null to create the document
+     * @param added history entries by version, one or two; each replaces an entry of the same version
+     * @param dropped a few versions of {@link #versions} whose entries go; none of them is in {@code added}
+     * @return false if somebody else wrote first; then nothing was changed
+     */
+    boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped);
+
+    /** The versions that have a history entry, lowest first. */
+    List<Long> versions();
+
+    /** The history entry of a version; empty if there is none. */
+    Optional<byte[]> entry(long version);
+
+    /** Tells the watcher of changes until this store is closed. Called at most once. Does not wait or throw. */
+    void watch(Watcher watcher);
+
+    /** Ends the watch and the connections. Does nothing the second time. */
+    @Override
+    void close();
+}
