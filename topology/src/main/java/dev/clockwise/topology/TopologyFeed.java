@@ -101,10 +101,10 @@ public final class TopologyFeed implements AutoCloseable {
     }
 
     private DocumentException refused(Topology current, String problem) {
-        return new DocumentException(
-                name,
-                problem + ": set it to " + (current.epoch() + 1)
-                        + " or more"); // what stays in use is told of all problems
+        String remedy = current.epoch() == Long.MAX_VALUE
+                ? "no higher epoch exists, so stop all routers, set a lower epoch, and start them again"
+                : "set it to " + current.nextEpoch() + " or more";
+        return new DocumentException(name, problem + ": " + remedy); // what stays in use is told of all problems
     }
 
     /** Notes that an update failed; the current topology stays. Logs it. */

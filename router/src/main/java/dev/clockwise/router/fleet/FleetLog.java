@@ -1,5 +1,8 @@
 package dev.clockwise.router.fleet;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Locale;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
@@ -17,16 +20,30 @@ public final class FleetLog implements FleetEvents {
                 "topology of epoch {} holds, {} nodes",
                 topology.epoch(),
                 topology.nodes().size());
-        warnOfReplicas("the new topology", topology);
+        warnOfSlips("the new topology", topology);
     }
 
-    /** Warns if a topology asks for copies. {@code subject} is what the warning calls it. */
-    public static void warnOfReplicas(String subject, Topology topology) {
+    /** Warns of what is served, but seldom meant. {@code subject} is what the warning calls it. */
+    public static void warnOfSlips(String subject, Topology topology) {
         if (topology.replicas() > 1) {
             LOG.warn(
                     "{} has replicas: {}, but the router keeps no copies: each key is written to its owner only",
                     subject,
                     topology.replicas());
+        }
+        if (topology.nodes().stream().noneMatch(Node::isActive)) {
+            LOG.warn("{} has no node with a weight above 0, so every command with a key fails: add a node", subject);
+        }
+        Map<String, Node> byAddress = new HashMap<>();
+        for (Node node : topology.nodes()) {
+            String address = NodeAddress.of(node).toString().toLowerCase(Locale.ROOT);
+            Node other = byAddress.putIfAbsent(address, node);
+            if (other != null) {
+                LOG.warn(
+                        "{} gives nodes {} and {} one address, {}: that server gets both shares, and SCAN and DBSIZE"
+                                + " count its keys twice; give each node its own server",
+                        subject, other.quotedId(), node.quotedId(), address);
+            }
         }
     }
 

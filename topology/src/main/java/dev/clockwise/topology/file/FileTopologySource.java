@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file may be edited by hand, replaced, or mounted: it is looked at every {@linkplain Builder#interval
  * interval}, and read when two looks in a row found it changed but at rest, so that a file being written is not taken
- * for a shorter one. A change by hand must raise the epoch.
+ * for a shorter one. YAML that seems cut off is refused. A change by hand must raise the epoch.
  *
  * <p>A proposal replaces the file at once and whole, in the format (YAML or JSON) that it had; comments are lost,
  * permissions stay, and a symbolic link stays one. It needs the right to create files in the same directory: a lock
@@ -61,6 +61,8 @@ public final class FileTopologySource implements TopologySource {
     private FileStamp seen;
     /** The file as it was when its content was last dealt with; null where that must be made sure of. */
     private @Nullable FileStamp dealtWith;
+    /** The file as it was when it could not be read. That is told once, and tried again at each look. */
+    private @Nullable FileStamp unreadable;
 
     /** A proposal that has not begun, or waits for the lock. Compared by identity. */
     private static final class Proposal {
@@ -81,7 +83,7 @@ public final class FileTopologySource implements TopologySource {
         file = builder.file;
         interval = builder.interval;
         seen = FileStamp.of(file);
-        feed = new TopologyFeed(file.toString(), TopologyDocument.read(file));
+        feed = new TopologyFeed(file.toString(), CutFiles.parse(DocumentFile.read(file), file, 0));
         if (builder.scheduler == null) {
             SchedulerThread thread = new SchedulerThread("clockwise-topology " + file.getFileName());
             ownThread = thread;
@@ -186,24 +188,31 @@ public final class FileTopologySource implements TopologySource {
     }
 
     private void readAtRest(FileStamp stamp) {
-        RuntimeException problem = null;
+        byte[] bytes;
         try {
             if (stamp.isNoFile()) { // to read it could take for ever, and nothing would be watched any more
                 throw new DocumentException(
                         file.toString(),
                         "must be a file to be watched (was a pipe or a device): put a file in its place");
             }
-            Topology found = TopologyDocument.read(file);
-            if (isStill(stamp)) {
-                feed.adopt(found);
-            }
+            bytes = DocumentFile.read(file);
         } catch (DocumentException e) {
-            problem = e;
+            if (isStill(stamp)) {
+                if (!stamp.equals(unreadable)) {
+                    feed.fail(e);
+                }
+                unreadable = stamp;
+                dealtWith = e.getCause() instanceof IOException ? null : stamp;
+            }
+            return;
         }
         if (isStill(stamp)) {
+            unreadable = null;
             dealtWith = stamp;
-            if (problem != null) {
-                feed.fail(problem);
+            try {
+                feed.adopt(CutFiles.parse(bytes, file, current().nodes().size()));
+            } catch (DocumentException e) {
+                feed.fail(e);
             }
         }
     }
@@ -292,7 +301,7 @@ public final class FileTopologySource implements TopologySource {
     private void publish(Proposal proposal, Path target) throws IOException {
         synchronized (files) {
             byte[] bytes = DocumentFile.read(file);
-            Topology found = TopologyDocument.parse(bytes, file.toString());
+            Topology found = CutFiles.parse(bytes, file, current().nodes().size());
             feed.adopt(found);
             if (found.epoch() != proposal.expectedEpoch) {
                 throw new EpochConflictException(file.toString(), proposal.expectedEpoch, found.epoch());
@@ -307,7 +316,7 @@ public final class FileTopologySource implements TopologySource {
 
     /** The document of a topology, after making sure that every process will be able to read and place it. */
     private byte[] document(Topology next, DocumentFormat format) {
-        byte[] document = TopologyDocument.write(next, format).getBytes(StandardCharsets.UTF_8);
+        byte[] document = CutFiles.bytesOf(TopologyDocument.write(next, format));
         if (!TopologyDocument.parse(document, "the proposed topology").equals(next)) {
             throw new IllegalArgumentException("the proposed topology cannot be written as " + format
                     + " so that it reads the same: this is a fault in Clockwise; nothing was changed");

@@ -1,5 +1,7 @@
 package dev.clockwise.topology.file;
 
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -108,6 +110,73 @@ class FileTopologySourceTest {
         assertThat(source.current()).isEqualTo(at(8));
         assertThat(listener.epochs()).containsExactly(7L, 8L);
         assertThat(listener.problems()).isEmpty();
+    }
+
+    private void lookOften() {
+        scheduler.advance(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void aFileThatAFullDiskCutAtTheEndOfALineIsRefusedByAll() throws IOException {
+        String whole = " ".repeat(4095 - document(8).indexOf("  - { id: b")) + "\n" + document(8);
+        Files.writeString(file, whole.substring(0, 4096));
+        lookOften();
+        assertThat(source.current()).isEqualTo(at(7));
+        assertThat(listener.problems()).singleElement().asString().contains("seems cut off", "4096 bytes");
+        assertThat(propose(9)).isCompletedExceptionally();
+        assertThatThrownBy(() -> FileTopologySource.open(file)).hasMessageContaining("seems cut off");
+        Files.writeString(file, whole);
+        lookOften();
+        assertThat(listener.epochs()).containsExactly(7L, 8L);
+    }
+
+    @Test
+    void fewerNodesAreTakenOnlyWithAWholeLastLine() throws IOException {
+        String cut = "clockwise: 1\nepoch: 8\nnodes:\n  - id: a\n    address: host:63";
+        Files.writeString(file, cut);
+        lookOften();
+        assertThat(listener.problems()).singleElement().asString().contains("seems cut off");
+        Files.writeString(file, cut + "79\n");
+        lookOften();
+        assertThat(listener.epochs()).containsExactly(7L, 8L);
+    }
+
+    @Test
+    void aProposalNeverSeemsCutOff() {
+        Topology next = at(8);
+        for (int i = 0; TopologyDocument.write(next, DocumentFormat.YAML).length() % 1024 != 0; i++) {
+            Node[] nodes = new Node[1 + i / 50];
+            for (int n = 0; n < nodes.length; n++) {
+                nodes[n] = Node.of(n == 0 ? "a".repeat(1 + i % 50) : "node" + n);
+            }
+            next = Topology.of(nodes).withEpoch(8);
+        }
+        source.propose(7, next);
+        scheduler.run();
+        try (FileTopologySource other = FileTopologySource.open(file)) {
+            assertThat(other.current()).isEqualTo(next);
+        }
+    }
+
+    @Test
+    void aFileThatCouldNotBeReadIsTakenAsSoonAsItCan() throws IOException {
+        replace(document(8));
+        Files.setPosixFilePermissions(file, Set.of());
+        assumeFalse(Files.isReadable(file), "root reads every file");
+        lookOften();
+        assertThat(listener.problems()).singleElement().asString().contains("permission denied");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        source.refresh();
+        assertThat(source.current()).isEqualTo(at(8));
+    }
+
+    @Test
+    void afterTheLastEpochTheAdviceCanBeFollowed() throws IOException {
+        replace(document(Long.MAX_VALUE));
+        lookOften();
+        replace(document(8));
+        lookOften();
+        assertThat(listener.problems()).singleElement().asString().contains("no higher epoch exists").doesNotContain("set it to");
     }
 
     @Test
