@@ -2,19 +2,21 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.router.Router;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.IdleClients;
 import dev.clockwise.testkit.ProcessMemory;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SlowReaders;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.file.FileTopologySource;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,10 +63,26 @@ class LimitsTest {
                             source,
                             new RedisListenerOptions(
                                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                                    1,
+                                    2,
                                     FleetOptions.of(NodeOptions.of("limits"))))) {
                 System.out.println(listener.address().getPort());
                 byte[] unused = System.in.readAllBytes();
+            }
+        }
+    }
+
+    /** Reads more than a quarter of its heap in one call, and prints what this call and the next one answer. */
+    static final class ReadingProgram {
+
+        private ReadingProgram() {}
+
+        public static void main(String[] arguments) throws IOException {
+            try (TopologySource source = FileTopologySource.open(Path.of(arguments[0]));
+                    Router router = Router.connect(source)) {
+                List<byte[]> keys = IntStream.range(0, 136).mapToObj(i -> bytes("k" + i)).toList();
+                keys.forEach(key -> router.set(key, new byte[MEBIBYTE / 4]).join());
+                System.out.println(router.getAll(keys).join().size());
+                System.out.println(router.send("STRLEN", "k0").join());
             }
         }
     }
@@ -137,6 +156,81 @@ class LimitsTest {
             }
         }
         assertBounded();
+    }
+
+    @Test
+    void theRouterInAProgramIsNeverClosedForItsMemory() throws Exception {
+        try (RedisServer other = RedisServer.start()) {
+            Path two = Files.writeString(
+                    folder.resolve("two.yaml"),
+                    Files.readString(folder.resolve("topology.yaml"))
+                            + "  - { id: b, address: \"redis://127.0.0.1:" + other.port() + "\" }\n");
+            Process program = java(ReadingProgram.class, "-Xmx128m", two.toString());
+            assertThat(line(program)).isEqualTo("136");
+            assertThat(line(program)).isEqualTo("" + MEBIBYTE / 4);
+        }
+    }
+
+    /** Sends a SET without its last two bytes. */
+    private static void beginSet(Talk client, int mebibytes) throws IOException {
+        byte[] request = Talk.request(bytes("SET"), bytes("k"), new byte[mebibytes * MEBIBYTE]);
+        client.send(Arrays.copyOf(request, request.length - 2));
+    }
+
+    private static void finishSet(Talk client) throws IOException {
+        client.send(bytes("\r\n"));
+        assertThat(client.read()).isEqualTo(bytes("+OK\r\n"));
+    }
+
+    @Test
+    void halfSentRequestsCountAndTheLargestIsClosed() throws Exception {
+        try (Talk large = new Talk(port);
+                Talk one = new Talk(port);
+                Talk two = new Talk(port)) {
+            beginSet(large, 28);
+            finishSet(large); // alone, it is within the limit
+            beginSet(large, 28);
+            beginSet(one, 7);
+            beginSet(two, 7);
+            assertThat(large.isClosed()).isTrue();
+            finishSet(one);
+            finishSet(two);
+        }
+    }
+
+    @Test
+    void commandsThatAreQueuedInTheRouterCount() throws Exception {
+        List<Talk> clients = new ArrayList<>();
+        try (Talk large = new Talk(port)) {
+            beginSet(large, 28);
+            for (int i = 0; i < 14; i++) {
+                Talk client = new Talk(port);
+                clients.add(client);
+                assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
+                assertThat(client.ask(bytes("ECHO"), new byte[1_000_000])).isEqualTo(bytes("+QUEUED\r\n"));
+            }
+            assertThat(large.isClosed()).isTrue();
+        } finally {
+            for (Talk client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    @Test
+    void commandsThatBlockCount() throws Exception {
+        try (Talk large = new Talk(port);
+                Talk waiting = new Talk(port);
+                Talk direct = new Talk(server.port())) {
+            waiting.send(Talk.request(bytes("BLPOP"), new byte[6 * MEBIBYTE], bytes("0")));
+            OnTwoServers.awaitBlocked(direct, 1);
+            try {
+                beginSet(large, 28);
+            } catch (SocketException closedAlready) {
+                // The router need not wait for the last byte.
+            }
+            assertThat(large.isClosed()).isTrue();
+        }
     }
 
     @Test

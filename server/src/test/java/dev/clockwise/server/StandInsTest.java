@@ -127,6 +127,8 @@ class StandInsTest {
         assertThat(life).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
         assertThat(client.ask("SET " + key + " 1 PX 100")).isEqualTo(OK);
         assertThat(number(client.ask("PTTL " + key))).isBetween(-2L, 100L);
+        assertThat(client.ask("SET " + key + " 1 EX 1000")).isEqualTo(OK);
+        assertThat(number(client.ask("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
         assertThat(client.ask("MSET " + key + " 2 x 3 y 4")).isEqualTo(OK);
         assertThat(number(client.ask("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
     }

@@ -1,0 +1,98 @@
+package dev.clockwise.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.Talk;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions and blocking commands borrow a connection to a node, and give it back clean. */
+class BorrowedConnectionsTest extends OnTwoServers {
+
+    @BeforeEach
+    void start() throws Exception {
+        route(firstPort);
+    }
+
+    private static String inTransaction(Talk client, String command) throws IOException {
+        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        assertThat(client.ask(command)).isEqualTo(QUEUED);
+        return client.ask("EXEC");
+    }
+
+    @Test
+    void clientsThatTakeTurnsNeedFewConnections() throws Exception {
+        for (int i = 0; i < 50; i++) {
+            Talk client = client();
+            assertThat(inTransaction(client, "RPUSH list element")).isEqualTo("*1\r\n:1\r\n");
+            assertThat(client.ask("BLPOP list 0")).contains("element");
+        }
+        assertThat(count(first, "total_connections_received")).isLessThan(25);
+    }
+
+    @Test
+    void idleConnectionsAreClosedAndThoseInUseAreNot() throws Exception {
+        Talk watching = client();
+        assertThat(watching.ask("WATCH k")).isEqualTo(OK);
+        Talk waiting = client();
+        send(waiting, "BRPOP other 0");
+        for (int i = 0; i < 5; i++) {
+            send(client(), "BLPOP list 0");
+        }
+        awaitBlocked(first, 6);
+        assertThat(first.ask("RPUSH list 1 2 3 4 5")).isEqualTo(":5\r\n");
+        assertThat(inTransaction(client(), "INCR n")).isEqualTo("*1\r\n:1\r\n");
+        eventually(() -> assertThat(first.ask("CLIENT LIST")).doesNotContain("cmd=blpop", "cmd=exec"));
+        assertThat(inTransaction(watching, "RPUSH other element")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(reply(waiting)).contains("element");
+    }
+
+    @Test
+    void aClientLeavesNothingBehindForTheNext() throws Exception {
+        List<Talk> oneOfEachLoop = List.of(client(), client());
+        for (String commands : List.of(
+                "WATCH k",
+                "WATCH k,QUIT",
+                "WATCH k,UNWATCH",
+                "WATCH k,RESET",
+                "WATCH k,EXEC,QUIT",
+                "WATCH k,MULTI,DISCARD",
+                "WATCH k,MULTI,UNWATCH,QUIT",
+                "WATCH k,MULTI,NONSENSE,EXEC",
+                "WATCH k,HELLO 3,UNWATCH",
+                "WATCH k,HELLO 3,MULTI,EXEC",
+                "WATCH k,HELLO 3,RESET",
+                "HELLO 3,BLPOP none 0.001",
+                "MULTI,SET none 1,QUIT",
+                "MULTI,SET none 1,RESET",
+                "MULTI,SET none 1,EXEC now,QUIT")) {
+            Talk earlier = client();
+            for (String command : commands.split(",", -1)) {
+                assertThat(earlier.ask(command)).isNotEmpty();
+            }
+            assertThat(first.ask("INCR k")).startsWith(":");
+            for (Talk next : oneOfEachLoop) {
+                assertThat(inTransaction(next, "GET none")).as(commands).isEqualTo("*1\r\n" + NULL);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransactionCannotSelectAnotherDatabase(boolean afterAKey) throws Exception {
+        Talk client = client();
+        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        if (afterAKey) {
+            assertThat(client.ask("INCR n")).isEqualTo(QUEUED);
+        }
+        assertThat(client.ask("SELECT 1")).startsWith("-ERR");
+        assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+        assertThat(inTransaction(client, "SELECT 0")).isEqualTo("*1\r\n" + OK);
+        assertThat(inTransaction(client, "INCR n")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(client.ask("GET n")).isEqualTo("$1\r\n1\r\n");
+    }
+}
