@@ -1,5 +1,6 @@
 package dev.clockwise.router;
 
+import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
@@ -63,7 +64,7 @@ public final class Router implements AutoCloseable {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
  loop = router.fleet().loops().get(0);
  // No bound on memory: the program asked for these replies itself, and all its threads share one session.
- commands = router.commands(loop, Admission.OPEN, Long.MAX_VALUE);
+ commands = router.commands(loop, Admission.OPEN, new ClientMemory.Budget(Long.MAX_VALUE, 1));
             shared = new ProgramClient(loop, commands, Limits.DEFAULT);
         } catch (RuntimeException e) {
             loops.close();

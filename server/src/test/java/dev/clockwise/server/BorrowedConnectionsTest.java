@@ -66,7 +66,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
                 "WATCH k,HELLO 3,UNWATCH",
                 "WATCH k,HELLO 3,MULTI,EXEC",
                 "WATCH k,HELLO 3,RESET",
-                "HELLO 3,BLPOP none 0.001",
+                "HELLO 3,BLPOP none 0.01",
                 "MULTI,SET none 1,QUIT",
                 "MULTI,SET none 1,RESET",
                 "MULTI,SET none 1,EXEC now,QUIT")) {

@@ -6,6 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.protocol.Ask;
@@ -14,11 +15,11 @@ import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.Talk;
-import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A new topology opens and closes the connections to nodes. */
@@ -72,19 +73,21 @@ class ChangedConnectionsTest extends OnTwoServers {
         route(firstPort);
         FleetLoop loop = fleet.listener().fleet().loops().get(0);
         Node node = fleet.topology().nodes().get(0);
-        CompletableFuture<Value> pong = CompletableFuture.completedFuture(loop).thenComposeAsync(unused -> {
+        CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop).thenComposeAsync(unused -> {
             NodeConnection one = loop.exclusive(node, RedisProtocol.RESP2);
             NodeConnection two = loop.exclusive(node, RedisProtocol.RESP2);
             return Ask.send(one, "BLPOP", "list", "0")
                     .applyToEither(Ask.send(two, "BLPOP", "list", "0"), element -> element)
                     .thenCompose(element -> {
                         (one.pending() > 0 ? one : two).abort();
-                        return Ask.send(loop.exclusive(node, RedisProtocol.RESP2), "PING");
+                        return Stages.all(IntStream.range(0, 20)
+                                .mapToObj(i -> Ask.send(loop.exclusive(node, RedisProtocol.RESP2), "PING"))
+                                .toList());
                     });
         }, loop.loop());
         awaitBlocked(first, 2);
         // The loop stands still meanwhile, so it finds both replies at once.
         assertThat(loop.loop().submit(() -> first.ask("RPUSH list 1 2") + first.ask("PING")).get()).startsWith(":2");
-        assertThat(pong.get()).hasToString("PONG");
+        assertThat(pongs).succeedsWithin(Duration.ofSeconds(30));
     }
 }

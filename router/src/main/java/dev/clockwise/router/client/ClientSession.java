@@ -73,7 +73,7 @@ public abstract class ClientSession {
         long before = requestBytes();
         buffer(bytes);
         serve();
-        memory.grew(Math.max(0, requestBytes() - before));
+        memory.changed(requestBytes() - before);
     }
 
     /** The client has closed its side. All its whole requests are still served, and then the session ends. */
@@ -170,14 +170,14 @@ public abstract class ClientSession {
         } else if (wasFull && !isFull()) {
             loop.loop().execute(this::serve);
         }
-        memory.grew(bytes);
+        memory.changed(bytes);
     }
 
     /** Counts the bytes of a part that waits for the other parts of its reply; negative when they are joined. */
     void holdPart(long bytes) {
         early += bytes;
         if (bytes > 0) {
-            memory.grew(bytes);
+            memory.changed(bytes);
         }
     }
 

@@ -50,6 +50,12 @@ public final class Dialer {
     /** Begins to connect to an address, whose name is resolved now; the listener hears how it goes on. */
     void dial(NodeAddress address, NodeProtocol protocol, NodeLink.Listener listener) {
         NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), loop.ticker());
+        // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
+        // that socket's events, which this turn of the loop still holds.
+        loop.execute(() -> connect(address, link));
+    }
+
+    private void connect(NodeAddress address, NodeLink link) {
         ChannelFuture connecting = environment.connect(loop, address, options.connectTimeout(), address.tls() ? new Secured(address, link) : link);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Ticker;
+import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -174,7 +175,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** What went wrong, for people, on one line. */
     static String words(@Nullable Throwable cause) {
-        String message = cause == null ? "closed" : String.valueOf(cause.getMessage());
+        String message = cause == null ? "closed" : Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
         // The system's own words, which each kind of channel puts others around.
         String first = message.contains(REFUSED) ? REFUSED : message;
         return Failure.shown(first);

@@ -92,6 +92,12 @@ final class BlockingCommands {
         }
     }
 
+    /** About how many bytes are kept for a client's command: its words, and its keys once more. */
+    long bytes(RedisClient client) {
+        Wait wait = waits.isEmpty() ? null : waits.get(client);
+        return wait == null ? 0 : wait.keptBytes;
+    }
+
     /** A client is gone, so its command must take no element. */
     void left(RedisClient client) {
         Wait wait = waits.remove(client);
@@ -112,7 +118,7 @@ final class BlockingCommands {
         moved.values().forEach(this::unblock);
     }
 
-    /** Unblocks commands at one node. It tries again until all have ended, because some may not have arrived there yet. */
+    /** Unblocks commands at one node. It tries again until all have ended, because some may not have arrived there yet, or the node may be busy. */
     private void unblock(List<Wait> moved) {
         moved.removeIf(wait -> wait.connection.isClosed());
         if (moved.isEmpty()) {
@@ -126,7 +132,7 @@ final class BlockingCommands {
             ConnectionId id = wait.connection.id();
             if (id != null) {
                 answers.add(Ask.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR").whenComplete((done, problem) -> {
-                    if (problem != null) {
+                    if (problem != null && !Ask.Failed.of(problem).error().startsWith("BUSY ")) {
                         wait.connection.abort(); // an error is better than waiting for ever
                     }
                 }));
@@ -143,6 +149,7 @@ final class BlockingCommands {
         private final Command command;
         private final List<byte[]> keys;
         private final NodeConnection connection;
+        private final long keptBytes;
         
 /** Whether the node is told to unblock it. */
 private boolean recalled;
@@ -152,6 +159,7 @@ private boolean recalled;
             this.command = command;
             this.keys = planner.keysOf(command.spec(), request);
             this.connection = connection;
+            this.keptBytes = 2L * request.frame().readableBytes();
         }
 
         @Override

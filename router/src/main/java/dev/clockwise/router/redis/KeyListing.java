@@ -122,10 +122,6 @@ final class KeyListing {
         client.awaitReplies();
         List<CompletableFuture<Value>> draws = nodes.stream().map(node -> Ask.send(node, "RANDOMKEY")).toList();
         CompletableFuture<?> unused = Stages.all(draws).whenComplete((done, problem) -> {
-            if (draws.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
-                pending.error(Ask.Failed.of(problem).error());
-                return;
-            }
             List<Value> found = new ArrayList<>();
             List<NodeConnection> unclear = new ArrayList<>();
             for (int i = 0; i < nodes.size(); i++) {
@@ -136,7 +132,11 @@ final class KeyListing {
                     unclear.add(nodes.get(i));
                 }
             }
-            chooseOrSearch(client, table, found, unclear, "0", pending);
+            if (found.isEmpty() && problem != null) {
+                pending.error(Ask.Failed.of(problem).error());
+            } else {
+                chooseOrSearch(client, table, found, unclear, "0", pending);
+            }
         });
     }
 

@@ -65,7 +65,7 @@ public final class RedisClient extends ClientSession {
 
     @Override
     protected long requestBytes() {
-        return requests.bytes() + transaction.bytes() + (waiting == null ? 0 : waiting.frame().readableBytes());
+        return requests.bytes() + transaction.bytes() + commands.blocking.bytes(this) + (waiting == null ? 0 : waiting.frame().readableBytes());
     }
 
     @Override

@@ -34,21 +34,21 @@ public final class RedisCommands {
     final Clients<RedisClient> clients;
     final Admission admission;
     final ClientMemory memory;
+    final BlockingCommands blocking;
 
     private final Set<RedisClient> here = new LinkedHashSet<>();
     private final LearnedCommands learned;
     private final LocalCommands local;
-    private final BlockingCommands blocking;
     private final KeyListing listing;
     private final SubscriptionHub hub;
 
-    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Clients<RedisClient> clients, Admission admission, long mostBytes) {
+    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Clients<RedisClient> clients, Admission admission, ClientMemory.Budget budget) {
         this.loop = loop;
         this.planner = planner;
         this.learned = learned;
         this.clients = clients;
         this.admission = admission;
-        this.memory = new ClientMemory(mostBytes, here);
+        this.memory = new ClientMemory(budget, loop, here);
         this.local = new LocalCommands(clients, new Login(admission.users()));
         this.blocking = new BlockingCommands(loop, planner);
         this.listing = new KeyListing(planner);

@@ -1,5 +1,6 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
@@ -38,9 +39,9 @@ public final class RedisRouter implements AutoCloseable {
     /**
      * Makes the part that serves the clients of one event loop.
      *
-     * @param memory how many bytes these clients may make the router hold
+     * @param memory what the clients of all loops may make the router hold
      */
-    public RedisCommands commands(FleetLoop loop, Admission admission, long memory) {
+    public RedisCommands commands(FleetLoop loop, Admission admission, ClientMemory.Budget memory) {
         return new RedisCommands(loop, new Planner(loop, policy, admission.together()), learned, clients, admission, memory);
     }
 

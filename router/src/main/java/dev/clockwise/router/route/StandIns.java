@@ -50,8 +50,8 @@ public final class StandIns implements KeyPolicy, Readmission {
     private static final Logger LOG = LoggerFactory.getLogger(StandIns.class);
 
     /** Does what {@code PEXPIRE … LT} does, which Redis has only from 7.0 on. */
-    private static final byte[] SHORTEN_LIFE = Ask.bytes("local left = redis.cStages.all('pttl', KEYS[1])"
-            + " if left == -1 or left > tonumber(ARGV[1]) then redis.cStages.all('pexpire', KEYS[1], ARGV[1]) end");
+    private static final byte[] SHORTEN_LIFE = Ask.bytes("local left = redis.call('pttl', KEYS[1])"
+            + " if left == -1 or left > tonumber(ARGV[1]) then redis.call('pexpire', KEYS[1], ARGV[1]) end");
 
     private final AtomicBoolean warned = new AtomicBoolean();
     private final Ticker clock;

@@ -1,5 +1,6 @@
 package dev.clockwise.server.front;
 
+import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.redis.Admission;
@@ -49,7 +50,7 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
         Admission admission = new Admission(users, options.limits().rate(), options.together());
         List<FleetLoop> loops = router.fleet().loops();
 // Clients may make the router hold a quarter of its memory.
-long memory = Runtime.getRuntime().maxMemory() / 4 / loops.size();
+ClientMemory.Budget memory = new ClientMemory.Budget(Runtime.getRuntime().maxMemory() / 4, loops.size());
         for (FleetLoop loop : loops) {
             servicesByLoop.put(
                     loop.loop(),
