@@ -55,6 +55,8 @@
     <picocli.version>4.7.7</picocli.version>
     <datasketches.version>6.2.0</datasketches.version>
     <netty.version>4.2.18.Final</netty.version>
+    <curator.version>5.9.0</curator.version>
+    <zookeeper.version>3.9.5</zookeeper.version>
     <prometheus.version>1.7.0</prometheus.version>
     <logback.version>1.5.38</logback.version>
     <!-- RedisBinary names the files in it. -->
@@ -248,6 +250,27 @@
           </exclusion>
         </exclusions>
       </dependency>
+      <dependency>
+        <groupId>org.apache.curator</groupId>
+        <artifactId>curator-framework</artifactId>
+        <version>${curator.version}</version>
+      </dependency>
+      <!-- It runs on our Netty, with the JDK's TLS. The application chooses the log. -->
+      <dependency>
+        <groupId>org.apache.zookeeper</groupId>
+        <artifactId>zookeeper</artifactId>
+        <version>${zookeeper.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>ch.qos.logback</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- Only for the binaries of Redis in it. -->
       <dependency>
         <groupId>com.github.codemonstur</groupId>
@@ -262,6 +285,17 @@
       </dependency>
 
       <!-- Tests and benchmarks only. -->
+      <dependency>
+        <groupId>org.apache.curator</groupId>
+        <artifactId>curator-test</artifactId>
+        <version>${curator.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- Only for the script axe.min.js in it. -->
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>

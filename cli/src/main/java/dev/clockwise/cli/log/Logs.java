@@ -39,6 +39,9 @@ public final class Logs implements AutoCloseable {
         root.addAppender(appender);
         root.setLevel(Level.WARN);
         ours.setLevel(Level.INFO);
+        // They print a stack for each attempt to connect. The source tells once that its store is away.
+        context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);
+        context.getLogger("org.apache.curator").setLevel(Level.OFF);
         var unused = writing.scheduleWithFixedDelay(appender::step, STEP_MILLIS, STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 

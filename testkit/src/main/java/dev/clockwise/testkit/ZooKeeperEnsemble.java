@@ -1,0 +1,109 @@
+package dev.clockwise.testkit;
+
+import java.lang.management.ManagementFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.curator.test.InstanceSpec;
+import org.apache.curator.test.TestingCluster;
+import javax.management.InstanceNotFoundException;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Real ZooKeeper servers in this JVM. A module that uses them names {@code curator-test} in its pom. */
+public final class ZooKeeperEnsemble implements Ensemble {
+
+    private static final int TICK_MILLIS = 2000;
+
+    private final List<InstanceSpec> members;
+    private final TestingCluster cluster;
+
+    private ZooKeeperEnsemble(List<InstanceSpec> members) {
+        this.members = members;
+        cluster = new TestingCluster(members);
+    }
+
+    /** Starts servers with these further settings of {@code zoo.cfg}, and waits for a leader. */
+    public static ZooKeeperEnsemble start(int count, Map<String, String> settings) throws Exception {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("clientPortAddress", "127.0.0.1");
+        all.put("admin.enableServer", "false");
+        List<InstanceSpec> members = new ArrayList<>();
+        List<Integer> ports = FreePorts.take(3 * count);
+        for (int i = 0; i < count; i++) {
+            members.add(new InstanceSpec(
+                    null, ports.get(3 * i), ports.get(3 * i + 1), ports.get(3 * i + 2), true, i + 1, TICK_MILLIS, 0, all, "127.0.0.1"));
+        }
+        ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(members);
+        try {
+            ensemble.cluster.start();
+            ensemble.leader();
+            return ensemble;
+        } catch (Exception e) {
+            ensemble.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public String scheme() {
+        return "zk";
+    }
+
+    @Override
+    public List<Integer> ports() {
+        return members.stream().map(InstanceSpec::getPort).toList();
+    }
+
+    @Override
+    public void kill(int member) throws Exception {
+        cluster.killServer(members.get(member));
+    }
+
+    @Override
+    public void restart(int member) throws Exception {
+        cluster.restartServer(members.get(member));
+    }
+
+    @Override
+    public int leader() throws InterruptedException {
+        return Election.await(ports(), port -> {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                socket.setSoTimeout(2000);
+                socket.getOutputStream().write("srvr".getBytes(UTF_8));
+                String status = new String(socket.getInputStream().readAllBytes(), UTF_8);
+                return status.contains("Mode: leader") || status.contains("Mode: standalone");
+            }
+        });
+    }
+
+    /** Ends the sessions of all ensembles in this JVM, as an operator does by JMX. */
+    @Override
+    public void forget() throws JMException {
+        MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+        List<ObjectName> sessions = beans.queryNames(new ObjectName("org.apache.ZooKeeperService:*"), null).stream()
+                .filter(name -> name.toString().contains("=Connections,"))
+                .toList();
+        if (sessions.isEmpty()) {
+            throw new IllegalStateException("there is no session to expire");
+        }
+        for (ObjectName session : sessions) {
+            try {
+                beans.invoke(session, "terminateSession", null, null);
+            } catch (InstanceNotFoundException gone) {
+                // Its client has left meanwhile.
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        cluster.close();
+    }
+}
