@@ -2,7 +2,6 @@ package dev.clockwise.testkit;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The real servers of a store, on the loopback address. Members count from 0. */
@@ -11,7 +10,7 @@ public interface Ensemble extends AutoCloseable {
     /** Starts the servers for the scheme {@code zk} or {@code etcd}, and waits until they serve. */
     static Ensemble start(String scheme, int members) throws Exception {
         return switch (scheme) {
-            case "zk" -> ZooKeeperEnsemble.start(members, Map.of());
+            case "zk" -> ZooKeeperEnsemble.start(members);
             case "etcd" -> EtcdEnsemble.start(members);
             default -> throw new IllegalArgumentException("the scheme must be zk or etcd (was " + scheme + ")");
         };

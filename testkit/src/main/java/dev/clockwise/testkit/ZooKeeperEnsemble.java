@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.curator.test.InstanceSpec;
@@ -29,16 +28,14 @@ public final class ZooKeeperEnsemble implements Ensemble {
         cluster = new TestingCluster(members);
     }
 
-    /** Starts servers with these further settings of {@code zoo.cfg}, and waits for a leader. */
-    public static ZooKeeperEnsemble start(int count, Map<String, String> settings) throws Exception {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.put("clientPortAddress", "127.0.0.1");
-        all.put("admin.enableServer", "false");
+    /** Starts servers, and waits for a leader. */
+    public static ZooKeeperEnsemble start(int count) throws Exception {
+        Map<String, Object> settings = Map.of("clientPortAddress", "127.0.0.1", "admin.enableServer", "false");
         List<InstanceSpec> members = new ArrayList<>();
         List<Integer> ports = FreePorts.take(3 * count);
         for (int i = 0; i < count; i++) {
             members.add(new InstanceSpec(
-                    null, ports.get(3 * i), ports.get(3 * i + 1), ports.get(3 * i + 2), true, i + 1, TICK_MILLIS, 0, all, "127.0.0.1"));
+                    null, ports.get(3 * i), ports.get(3 * i + 1), ports.get(3 * i + 2), true, i + 1, TICK_MILLIS, 0, settings, "127.0.0.1"));
         }
         ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(members);
         try {

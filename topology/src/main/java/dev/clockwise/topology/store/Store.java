@@ -43,7 +43,7 @@ public interface Store extends AutoCloseable {
 
     /**
      * Replaces the document if nobody wrote since it was read, and changes the history in the same step. A write that
-     * may have arrived is never sent again: it ends in a {@link StoreException}.
+     * may have arrived never takes effect twice. If its outcome stays unknown, a {@link StoreException} says so.
      *
      * @param expected what {@link #read} gave; null to create the document
      * @param added history entries by version, one or two; each replaces an entry of the same version

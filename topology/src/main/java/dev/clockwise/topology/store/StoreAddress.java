@@ -1,0 +1,148 @@
+package dev.clockwise.topology.store;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.zookeeper.util.PemReader;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.net.URISyntaxException;
+
+/**
+ * The parts of {@code SCHEME://USER:PASSWORD@HOST:PORT,HOST:PORT/PATH?OPTION=VALUE}. Immutable.
+ *
+ * @param shown the name without user, password and options
+ * @param members each as {@code HOST:PORT}
+ * @param user empty if there is none
+ * @param ca the certificates to trust, in PEM; null for those of the JDK
+ * @param identity the client's key and certificate, in one PEM file
+ */
+record StoreAddress(
+        String shown, List<String> members, String path, String user, String password,
+        boolean tls, @Nullable Path ca, @Nullable Path identity) {
+
+    private static final String MEMBER = "(?:[A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
+    private static final Pattern NAME = Pattern.compile(
+            "(?<scheme>[a-z]+://)(?:(?<user>[^:@/?]+)(?::(?<password>.*))?@)?"
+                    + "(?<members>" + MEMBER + "(?:," + MEMBER + ")*)"
+                    + "(?<path>(?:/\\w[\\w.-]*)+)(?:\\?(?<options>[^@]*))?");
+    private static final Pattern OPTION = Pattern.compile("tls=true|(?:ca|identity|password-file)=.+");
+
+    /** Reads a name. Its errors repeat no part that may be a secret. */
+    static StoreAddress parse(String name, int usualPort) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()) {
+            String scheme = name.substring(0, name.indexOf(':')) + "://";
+            throw new StoreException(scheme + "...", "this is no name of a store: write " + scheme
+                    + "HOST:PORT,HOST:PORT/PATH, with letters, digits and . _ - / in the path");
+        }
+        String shown = parts.group("scheme") + parts.group("members") + parts.group("path");
+        Map<String, String> options = options(shown, parts.group("options"));
+        String user = decode(shown, parts.group("user"));
+        Path passwordFile = file(shown, options, "password-file");
+        String password = passwordFile == null ? decode(shown, parts.group("password")) : firstLine(shown, passwordFile);
+        if (user.isEmpty() != password.isEmpty()) {
+            throw new StoreException(shown,
+                    "a login needs a user and a password: write USER@ before the hosts, and ?password-file=FILE after the path");
+        }
+        List<String> members = Stream.of(parts.group("members").split(",", -1))
+                .map(member -> withPort(shown, member, usualPort))
+                .toList();
+        Path ca = file(shown, options, "ca");
+        Path identity = file(shown, options, "identity");
+        boolean tls = options.containsKey("tls") || ca != null || identity != null;
+        return new StoreAddress(shown, members, parts.group("path"), user, password, tls, ca, identity);
+    }
+
+    private static String withPort(String shown, String member, int usualPort) {
+        try {
+            int port = new URI("//" + member).parseServerAuthority().getPort();
+            if (port == 0 || port > 65_535) {
+                throw new StoreException(shown, "a port must be 1 to 65535 (was " + port + ")");
+            }
+            return port < 0 ? member + ":" + usualPort : member;
+        } catch (URISyntaxException e) {
+            throw new StoreException(shown, member + " is no name of a host: correct it", e);
+        }
+    }
+
+    private static Map<String, String> options(String shown, @Nullable String query) {
+        Map<String, String> options = new HashMap<>();
+        for (String option : query == null ? new String[0] : query.split("&", -1)) {
+            if (!OPTION.matcher(option).matches()) {
+                throw new StoreException(shown, "option " + (options.size() + 1)
+                        + " is unknown: use password-file=FILE, tls=true, ca=FILE or identity=FILE");
+            }
+            String[] sides = option.split("=", 2);
+            options.put(sides[0], decode(shown, sides[1]));
+        }
+        return options;
+    }
+
+    private static String decode(String shown, @Nullable String text) {
+        try {
+            return text == null ? "" : URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+        } catch (IllegalArgumentException quotesTheSecret) {
+            throw new StoreException(shown, "a % needs two hexadecimal digits after it: write %25 for the sign itself");
+        }
+    }
+
+    private static @Nullable Path file(String shown, Map<String, String> options, String option) {
+        String name = options.get(option);
+        if (name == null) {
+            return null;
+        }
+        if (!new File(name).canRead()) {
+            throw new StoreException(shown, "the file of the option " + option + " cannot be read: check its path and rights");
+        }
+        return Path.of(name);
+    }
+
+    private static String firstLine(String shown, Path file) {
+        try {
+            return Files.readString(file).lines().findFirst().orElse("");
+        } catch (IOException e) {
+            throw new StoreException(shown, file + " cannot be read as text: put the password in its first line", e);
+        }
+    }
+
+    /** Reads the files of TLS. ZooKeeper's reader serves both stores, so they accept the same files. */
+    SSLContext readTls() {
+        try {
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            KeyStore trusted = ca == null ? null : PemReader.loadTrustStore(ca.toFile());
+            if (trusted != null && trusted.size() == 0) {
+                throw new StoreException(shown, ca + " holds no certificate: give a file in PEM");
+            }
+            trust.init(trusted);
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(identity == null ? null : PemReader.loadKeyStore(identity.toFile(), identity.toFile(), Optional.empty()), new char[0]);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+            return context;
+        } catch (IOException | GeneralSecurityException e) {
+            throw new StoreException(shown, "the files of TLS cannot be used (" + e.getMessage()
+                    + "): give PEM, and in identity both the certificate and its key in PKCS #8", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return shown;
+    }
+}

@@ -1,0 +1,216 @@
+package dev.clockwise.topology.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * A document in a znode, with its history entries as children. The stamp is the id of the znode's last write. An empty
+ * znode counts as no document, so an operator can make it beforehand and give it rights.
+ *
+ * <p>Curator keeps a session alive. No other class knows Curator, so it is loaded only where {@code zk://} is named.
+ */
+final class ZooKeeperStore extends EnsembleStore {
+
+    private static final int USUAL_PORT = 2181;
+
+    /** The client leaves a silent member after two thirds of this. Nothing of ours is lost with a session. */
+    private static final int SESSION_MILLIS = 4500;
+
+    /** More than the bytes of one operation beside its path and content. */
+    private static final int OPERATION_BYTES = 512;
+
+    private interface Call<T> {
+        T on(ZooKeeper session) throws KeeperException, InterruptedException;
+    }
+
+    private final CuratorFramework curator;
+    private final int largestWrite;
+    private long watchedSession;
+
+    private ZooKeeperStore(StoreAddress address) {
+        super(address);
+        ZKClientConfig config = config(address);
+        largestWrite = config.getInt(ZKClientConfig.JUTE_MAXBUFFER, ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT);
+        CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
+                .connectString(String.join(",", address.members()))
+                .ensembleTracker(false) // The members' own addresses may be out of reach from here.
+                .sessionTimeoutMs(SESSION_MILLIS)
+                .connectionTimeoutMs(SESSION_MILLIS)
+                .retryPolicy(new RetryNTimes(0, 0))
+                .zkClientConfig(config);
+        if (!address.user().isEmpty()) {
+            builder.authorization("digest", (address.user() + ":" + address.password()).getBytes(UTF_8));
+        }
+        curator = builder.build();
+        curator.start();
+    }
+
+    static Store open(String name) {
+        return new ZooKeeperStore(StoreAddress.parse(name, USUAL_PORT));
+    }
+
+    private static ZKClientConfig config(StoreAddress address) {
+        ZKClientConfig config = new ZKClientConfig();
+        if (address.tls()) {
+            address.readTls(); // ZooKeeper would tell of a bad file only in its log.
+            config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+            config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+            setPem(config, "zookeeper.ssl.trustStore", address.ca());
+            setPem(config, "zookeeper.ssl.keyStore", address.identity());
+        }
+        return config;
+    }
+
+    private static void setPem(ZKClientConfig config, String setting, @Nullable Path file) {
+        if (file != null) {
+            config.setProperty(setting + ".location", file.toString());
+            config.setProperty(setting + ".type", "PEM");
+        }
+    }
+
+    @Override
+    Optional<Content> tryRead(String path) throws IOException, InterruptedException {
+        return afterSync(session -> {
+            try {
+                Stat stat = new Stat();
+                byte[] bytes = session.getData(path, false, stat);
+                return stamp(stat) == 0 ? Optional.empty() : Optional.of(new Content(bytes, stamp(stat)));
+            } catch (KeeperException.NoNodeException none) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    private static long stamp(@Nullable Stat stat) {
+        return stat == null || stat.getDataLength() == 0 ? 0 : stat.getMzxid();
+    }
+
+    @Override
+    List<String> tryList() throws IOException, InterruptedException {
+        return afterSync(session -> {
+            try {
+                return session.getChildren(address.path(), false);
+            } catch (KeeperException.NoNodeException none) {
+                return List.of();
+            }
+        });
+    }
+
+    @Override
+    boolean tryReplace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped)
+            throws IOException, InterruptedException {
+        String path = address.path();
+        long size = document.length + added.values().stream().mapToLong(entry -> entry.length).sum()
+                + (1L + added.size() + dropped.size()) * (path.length() + OPERATION_BYTES);
+        if (size > largestWrite) { // The server would close the connection and give no reason.
+            throw new StoreException(name(), "the change is too large: with its history entry it has " + size
+                    + " bytes, and ZooKeeper takes " + largestWrite + ": use a smaller document or a file; nothing was changed");
+        }
+        return afterSync(session -> {
+            try {
+                if (expected == null) {
+                    createEmpty(session, path);
+                }
+                Stat stat = new Stat();
+                List<String> children = session.getChildren(path, false, stat);
+                if (stamp(stat) != (expected == null ? 0 : (long) expected.stamp())) {
+                    return false;
+                }
+                List<ACL> rights = rights(session, path);
+                List<Op> steps = new ArrayList<>(List.of(Op.setData(path, document, stat.getVersion())));
+                Stream.concat(dropped.stream(), added.keySet().stream())
+                        .filter(version -> children.contains(ENTRY + version))
+                        .forEach(version -> steps.add(Op.delete(entryPath(version), -1)));
+                added.forEach((version, entry) -> steps.add(Op.create(entryPath(version), entry, rights, CreateMode.PERSISTENT)));
+                session.multi(steps);
+                return true;
+            } catch (KeeperException.BadVersionException | KeeperException.NoNodeException overtaken) {
+                return false;
+            }
+        });
+    }
+
+    /** Creates what is missing of a path. Each new znode gets the rights of its parent. */
+    private static void createEmpty(ZooKeeper session, String path) throws KeeperException, InterruptedException {
+        if (session.exists(path, false) == null) {
+            String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));
+            createEmpty(session, parent);
+            try {
+                session.create(path, new byte[0], rights(session, parent), CreateMode.PERSISTENT);
+            } catch (KeeperException.NodeExistsException same) {
+                // Another writer made it.
+            }
+        }
+    }
+
+    private static List<ACL> rights(ZooKeeper session, String path) throws KeeperException, InterruptedException {
+        List<ACL> rights = session.getACL(path, null);
+        // Without the right ADMIN, each digest reads as "x". A copy of that would shut everybody out.
+        if (rights.stream().anyMatch(right -> right.getId().getId().endsWith(":x"))) {
+            throw new KeeperException.NoAuthException();
+        }
+        return rights;
+    }
+
+    @Override
+    long tryWatch(Watcher watcher) throws IOException, InterruptedException {
+        return afterSync(session -> {
+            if (watchedSession != session.getSessionId()) {
+                session.addWatch(address.path(), event -> watcher.onChange(), AddWatchMode.PERSISTENT);
+                watchedSession = session.getSessionId();
+            }
+            return stamp(session.exists(address.path(), false));
+        });
+    }
+
+    /** Makes a call after the member has caught up with its leader. */
+    private <T> T afterSync(Call<T> call) throws IOException, InterruptedException {
+        ZooKeeper session = session();
+        try {
+            session.sync(address.path());
+            return call.on(session);
+        } catch (KeeperException e) {
+            switch (e.code()) {
+                case CONNECTIONLOSS, SESSIONEXPIRED, SESSIONMOVED, OPERATIONTIMEOUT, REQUESTTIMEOUT, THROTTLEDOP ->
+                    throw new IOException("no connection", e);
+                case NOAUTH, AUTHFAILED -> throw new StoreException(name(),
+                        "ZooKeeper denies access: check the user, the password and the rights (r to read, cdrwa to change)", e);
+                default -> throw new StoreException(name(), "ZooKeeper refuses: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private ZooKeeper session() throws IOException, InterruptedException {
+        try {
+            return curator.getZookeeperClient().getZooKeeper();
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException("no connection", e);
+        }
+    }
+
+    @Override
+    void disconnect() {
+        curator.close();
+    }
+}

@@ -1,0 +1,142 @@
+package dev.clockwise.topology.store;
+
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.testkit.FaultProxy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.params.ParameterizedClass;
+
+/** Faults between a store and its real server. */
+@Tag("long")
+@ParameterizedClass
+@ValueSource(strings = {"zk", "etcd"})
+class EnsembleStoreTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @AutoClose
+    private final Ensemble ensemble;
+
+    @AutoClose
+    private final FaultProxy proxy;
+
+    private final Store direct;
+    private final EnsembleStore proxied;
+    private final Store.Content first;
+
+    EnsembleStoreTest(String scheme) throws Exception {
+        ensemble = Ensemble.start(scheme, 1);
+        proxy = FaultProxy.start(ensemble.ports().get(0));
+        direct = open(ensemble.name("/site"));
+        proxied = (EnsembleStore) open(ensemble.name(List.of(proxy.port()), "/site"));
+        write(direct, null, 1, "first");
+        first = proxied.read().orElseThrow();
+    }
+
+    @AfterEach
+    void closeBeforeTheServer() {
+        proxied.close();
+        direct.close();
+    }
+
+    static Store open(String name) {
+        return name.startsWith("zk") ? ZooKeeperStore.open(name) : EtcdStore.open(name);
+    }
+
+    static boolean write(Store store, Store.@Nullable Content expected, long version, String text) {
+        return store.replace(expected, text.getBytes(UTF_8), Map.of(version, text.getBytes(UTF_8)), Set.of());
+    }
+
+    @Test
+    void aWriteWhoseAnswerWasLostSucceedsOnceThoughAnotherFollowed() throws Exception {
+        // ZooKeeper answers three reads before the write, in 249 bytes.
+        proxy.become(Fault.stallAfter(ensemble.scheme().equals("zk") ? 290 : 1));
+        CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
+        await().atMost(PATIENCE).until(() -> direct.versions().contains(2L));
+        assertThat(write(direct, direct.read().orElseThrow(), 3, "later")).isTrue();
+        assertThat(ours).isNotDone();
+        proxy.become(Fault.REFUSING);
+        proxy.become(Fault.NONE);
+
+        assertThat(ours.get()).isTrue();
+        assertThat(direct.read().orElseThrow().bytes()).asString(UTF_8).isEqualTo("later");
+    }
+
+    @Test
+    void aLostWriteThatWasOvertakenIsAConflict() throws Exception {
+        write(direct, first, 2, "theirs");
+        proxy.become(Fault.resetAfter(1));
+        int before = proxy.accepted();
+        CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
+        await().atMost(PATIENCE).until(() -> proxy.accepted() > before);
+        proxy.become(Fault.NONE);
+
+        assertThat(ours.get()).isFalse();
+    }
+
+    @Test
+    void aSilentWatchIsReplaced() throws Exception {
+        AtomicInteger events = new AtomicInteger();
+        Store.Watcher watcher = new Store.Watcher() {
+            @Override
+            public void onChange() {
+                events.incrementAndGet();
+            }
+
+            @Override
+            public void onAway(StoreException problem) {}
+        };
+        // The test makes the checks itself, so only the watch can tell of a change.
+        Callable<Boolean> watchTells = () -> {
+            proxied.tryWatch(watcher);
+            for (int i = 0; i < 3; i++) {
+                int before = events.get();
+                write(direct, direct.read().orElseThrow(), 2, "again");
+                await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMillis(300)).until(() -> events.get() > before);
+            }
+            return true;
+        };
+        await().atMost(PATIENCE).ignoreExceptions().until(watchTells);
+        proxy.become(Fault.MUTE);
+        for (int i = 0; i < 10; i++) {
+            write(direct, direct.read().orElseThrow(), 2, "unheard");
+        }
+        proxy.become(Fault.NONE); // A connection that lost bytes stays mute.
+
+        await().atMost(PATIENCE).ignoreExceptions().until(watchTells);
+    }
+
+    @Test
+    void aChangeThatIsTooLargeIsRefusedByName() {
+        assertThatThrownBy(() -> write(direct, first, 2, "x".repeat(800_000))).hasMessageContaining("too large");
+        assertThat(direct.versions()).containsExactly(1L);
+    }
+
+    @Test
+    void anOutcomeThatStaysUnknownIsCalledSo() throws IOException {
+        proxy.become(Fault.resetAfter(1));
+        int before = proxy.accepted();
+        CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
+        await().atMost(PATIENCE).until(() -> proxy.accepted() > before);
+        proxied.close();
+
+        assertThatThrownBy(ours::get).hasMessageContaining("may or may not hold");
+    }
+}
