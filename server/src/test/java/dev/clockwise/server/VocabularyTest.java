@@ -72,6 +72,24 @@ class VocabularyTest {
         }
     }
 
+    /** Redis 6.2 lists these two words among its commands. */
+    @Test
+    void wordsOfHttpAreNeverLearned() throws Exception {
+        String told = command("post", -1, "readonly", 0, 0)
+                + command("host:", -1, "readonly", 0, 0)
+                + command("foo.set", 3, "write", 1, 1);
+        try (TaughtNode a = new TaughtNode("*3\r\n" + told);
+                TestFleet fleet = TestFleet.of(folder, List.of(a.port()))) {
+            for (String line : List.of("POST / HTTP/1.1", "Host: x")) {
+                try (Talk browser = fleet.talk()) {
+                    asks(browser, "FOO.SET k value", "+FOO");
+                    assertThat(browser.ask(line)).startsWith("-ERR HTTP is not spoken here");
+                    assertThat(browser.isClosed()).isTrue();
+                }
+            }
+        }
+    }
+
     @Test
     void whereNodesDifferInKeysTheCommandIsRefusedByName() throws Exception {
         try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
