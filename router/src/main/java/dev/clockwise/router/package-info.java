@@ -13,6 +13,7 @@
  * redis.RedisClient.serveNext          the bytes become a request
  * redis.RedisCommands.serve            checks it, and reserves its place among the replies: a PendingReply
  * route.Planner.onlyOwner              the key gets its node
+ * client.ClientSession.send            stops reading from the client if the node is slow
  * node.NodeConnection.send             the same bytes leave as a RelayedCall, on the connection that all share
  *
  * node.NodeLink.channelRead            the reply arrives
@@ -24,7 +25,8 @@
  * {@code RedisCommands.send} sends them. {@code client.JoinedReply} waits for all three replies, and
  * {@code redis.ReplyJoins} puts the values into the order of the keys.
  *
- * <p><b>A topology change</b> is one method: {@code fleet.Fleet.change}.
+ * <p><b>A topology change</b> has four steps, and {@code fleet.Fleet.change} shows them. {@code FleetLoop} does the work in
+ * each event loop.
  */
 @NullMarked
 package dev.clockwise.router;

@@ -86,4 +86,15 @@ class PipelineOrderTest {
             assertThat(client.readNumber()).as("nothing came after this read, so it is sent again").isZero();
         }
     }
+
+@ParameterizedTest
+@ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
+void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
+try (RedisServer server = RedisServer.start();
+ TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(1));
+ Talk client = fleet.talk()) {
+ assertThat(client.ask(command)).isEqualTo("*-1\r\n");
+ server.signal("STOP");
+ try { assertThat(client.ask(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*"); } finally { server.signal("CONT"); }
+}}
 }

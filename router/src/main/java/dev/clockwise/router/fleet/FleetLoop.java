@@ -72,7 +72,7 @@ public final class FleetLoop {
         this.newest = table.topology();
     }
 
-    /** The present table. Ask once for each command. */
+    /** The present table. If it is new, this loop first {@linkplain #catchUp catches up}. Ask once for each command. */
     public RoutingTable table() {
         catchUp();
         return table;

@@ -66,9 +66,9 @@ public abstract class Call {
         return repeatable;
     }
 
-    /** Whether the node may reply as late as it likes: it blocks. */
-    protected boolean mayTakeLong() {
-        return false;
+    /** How long it may block at the node, on top of the usual timeout: {@link Long#MAX_VALUE} for ever. */
+    protected long blocksNanos() {
+        return 0;
     }
 
 
@@ -121,7 +121,7 @@ public abstract class Call {
         if (meter != null && kind != null) {
             
             meter.answered(kind, error, reply.readableBytes());
-            if (!mayTakeLong()) {
+            if (blocksNanos() == 0) {
                 meter.took(nanoTime - begun);
             }
         }

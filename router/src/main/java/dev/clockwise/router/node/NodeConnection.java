@@ -274,7 +274,9 @@ public final class NodeConnection {
             } else if (call.isOver()) {
                 reply.release();
             } else {
-                call.answer(reply, protocol.isError(reply), from.readAt());
+                if (call.blocksNanos() > 0) { calls.watchAnew(); // its timer would come too late for the next call
+ }
+ call.answer(reply, protocol.isError(reply), from.readAt());
             }
             endIfDone();
         }

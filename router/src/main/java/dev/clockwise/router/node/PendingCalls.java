@@ -88,11 +88,9 @@ final class PendingCalls {
         watch();
     }
 
-    /** One more is sent, and waits for its reply until its deadline, or for ever if it may take long. */
+    /** One more is sent, and waits for its reply until its deadline, plus the time that it may block. */
     void sent(Call call) {
-        if (call.mayTakeLong()) {
-            call.deadline(loop.ticker().nanoTime() + FOREVER);
-        }
+        call.deadline(call.deadline() + Math.min(call.blocksNanos(), FOREVER));
         sent.add(call);
         watch();
     }

@@ -11,22 +11,34 @@ final class BlockTimeout {
 
     private BlockTimeout() {}
 
-    /** The same command with the time that is left. A command of a module keeps its whole time: its form is unknown. */
+    /** The timeout in milliseconds. It is 0 if there is none, and for a command of a module, whose form is unknown. */
+    static long millis(String command, byte[][] words) {
+        int at = place(command, words);
+        return at < 0 ? 0 : (long) Math.max(0, number(words[at]) * (isInSeconds(command) ? 1000 : 1));
+    }
+
+    /** The same command with the time that is left. */
     static byte[][] shortened(String command, byte[][] words, long waitedMillis) {
-        int at = switch (command) {
+        byte[][] shortened = words.clone();
+        long millis = millis(command, words);
+        if (millis > 0) {
+            long left = Math.max(LEAST_MILLIS, millis - waitedMillis);
+            shortened[place(command, words)] = Ask.bytes(isInSeconds(command) ? String.format(Locale.ROOT, "%.3f", left / 1000.0) : Long.toString(left));
+        }
+        return shortened;
+    }
+
+    private static boolean isInSeconds(String command) {
+        return !command.startsWith("xread");
+    }
+
+    private static int place(String command, byte[][] words) {
+        return switch (command) {
             case "blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax" -> words.length - 1;
             case "blmpop", "bzmpop" -> 1;
             case "xread", "xreadgroup" -> afterBlock(words);
             default -> -1;
         };
-        boolean seconds = !command.startsWith("xread");
-        double millis = at < 0 ? 0 : number(words[at]) * (seconds ? 1000 : 1);
-        byte[][] shortened = words.clone();
-        if (millis > 0) {
-            long left = Math.max(LEAST_MILLIS, (long) millis - waitedMillis);
-            shortened[at] = Ask.bytes(seconds ? String.format(Locale.ROOT, "%.3f", left / 1000.0) : Long.toString(left));
-        }
-        return shortened;
     }
 
     private static int afterBlock(byte[][] words) {

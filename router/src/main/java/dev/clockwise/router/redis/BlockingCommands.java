@@ -162,10 +162,10 @@ private boolean recalled;
             this.keptBytes = 2L * request.frame().readableBytes();
         }
 
-        @Override
-        protected boolean mayTakeLong() {
-            return true;
-        }
+@Override
+protected long blocksNanos() {
+long millis = BlockTimeout.millis(command.spec().name(), command.words());
+return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis); }
 
         @Override
         protected void answered(ByteBuf reply) {

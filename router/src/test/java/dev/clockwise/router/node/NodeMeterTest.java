@@ -65,8 +65,8 @@ class NodeMeterTest {
                 protected void failed(Failure failure) {}
 
                 @Override
-                protected boolean mayTakeLong() {
-                    return blocks;
+                protected long blocksNanos() {
+                    return blocks ? Long.MAX_VALUE : 0;
                 }
             }.countedAs(CommandKind.MODIFY);
             call.begin(meter, 1_000);
