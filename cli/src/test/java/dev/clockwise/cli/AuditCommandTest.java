@@ -18,9 +18,9 @@ import dev.clockwise.server.admin.Served;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.file.FileTopologySource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -193,7 +193,7 @@ class AuditCommandTest {
     private CommandRun apply(String change) {
         CommandRun run = run("plan", change + " --apply");
         assertThat(run.code()).as(run.err()).isZero();
-        ((FileTopologySource) router.clusters().get(0).source()).refresh();
+        ((StoreSource) router.clusters().get(0).source()).refresh();
         awaitNameplates();
         return run;
     }

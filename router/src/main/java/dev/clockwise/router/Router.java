@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * connections that all callers share.
  *
  * <pre>{@code
- * try (TopologySource source = FileTopologySource.open(Path.of("topology.yaml"));
+ * try (TopologySource source = TopologySource.open(Path.of("topology.yaml"));
  *         Router router = Router.connect(source)) {
  *     router.set("user:42", "hello").thenCompose(done -> router.get("user:42")).thenAccept(System.out::println);
  * }

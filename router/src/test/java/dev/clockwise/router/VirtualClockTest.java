@@ -19,7 +19,6 @@ import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.file.FileTopologySource;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
@@ -100,7 +99,7 @@ class VirtualClockTest implements Environment {
         pass(0);
         Path file = Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))), DocumentFormat.YAML));
         FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofHours(1))).withChecks(new Checks(null, 3, 3));
-        try (TopologySource source = FileTopologySource.open(file);
+        try (TopologySource source = TopologySource.open(file);
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
             FleetLoop nodes = router.fleet().loops().get(0);
             Connection client = new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN, new ClientMemory.Budget(Long.MAX_VALUE, 1)), Limits.DEFAULT));

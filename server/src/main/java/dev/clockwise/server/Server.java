@@ -8,7 +8,6 @@ import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.server.front.FrontOptions;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.file.FileTopologySource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +44,7 @@ public final class Server implements AutoCloseable {
      * @throws IllegalArgumentException if a topology cannot be read, or a node of it has no address
      */
     public static Server start(ServerDocument document) throws IOException {
-        return start(document, FileTopologySource::open);
+        return start(document, TopologySource::open);
     }
 
     /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology file. The server closes them. */

@@ -14,9 +14,10 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.CommandException;
 import dev.clockwise.router.Connection;
 import dev.clockwise.router.Router;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.file.FileTopologySource;
 import dev.clockwise.wire.resp.Value;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class JavaClientTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private FileTopologySource source;
+    private StoreSource source;
     private Router router;
 
     @BeforeEach
@@ -62,7 +63,7 @@ class JavaClientTest {
         Path file = folder.resolve("topology.yaml");
         Topology topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), named);
         Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
-        source = FileTopologySource.open(file);
+        source = TopologySource.open(file);
         router = Router.connect(source);
     }
 
@@ -230,7 +231,7 @@ class JavaClientTest {
             Path file = folder.resolve("silent.yaml");
             Topology topology = Topology.of(RingRule.NATIVE, List.of(TestFleet.node('s', silent.port())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
-            try (FileTopologySource of = FileTopologySource.open(file)) {
+            try (StoreSource of = TopologySource.open(file)) {
                 CompletableFuture<Void> unanswered;
                 try (Router closing = Router.connect(of)) {
                     unanswered = closing.set("k", "1");

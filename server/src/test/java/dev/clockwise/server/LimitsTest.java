@@ -11,7 +11,6 @@ import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SlowReaders;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.file.FileTopologySource;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -58,7 +57,7 @@ class LimitsTest {
         private RouterProgram() {}
 
         public static void main(String[] arguments) throws IOException {
-            try (TopologySource source = FileTopologySource.open(Path.of(arguments[0]));
+            try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                     RedisListener listener = RedisListener.start(
                             source,
                             new RedisListenerOptions(
@@ -77,7 +76,7 @@ class LimitsTest {
         private ReadingProgram() {}
 
         public static void main(String[] arguments) throws IOException {
-            try (TopologySource source = FileTopologySource.open(Path.of(arguments[0]));
+            try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                     Router router = Router.connect(source)) {
                 List<byte[]> keys = IntStream.range(0, 136).mapToObj(i -> bytes("k" + i)).toList();
                 keys.forEach(key -> router.set(key, new byte[MEBIBYTE / 4]).join());

@@ -17,9 +17,11 @@ import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.file.FileTopologySource;
+import dev.clockwise.topology.file.FileStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -69,7 +71,7 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
     /** Which topology holds in the router. */
     private long epoch;
 
-    private @Nullable FileTopologySource source;
+    private @Nullable StoreSource source;
     private @Nullable Server server;
     private @Nullable Admin admin;
     private @Nullable HttpClient http;
@@ -79,7 +81,7 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
         topology = first;
         file = write(folder.resolve("topology.yaml"), topology);
         source =
-                FileTopologySource.builder(file).interval(Duration.ofMillis(20)).open();
+                StoreSource.builder(new FileStore(file, Duration.ofMillis(20), null)).open();
         listener = RedisListener.start(
                 source,
                 new RedisListenerOptions(
@@ -221,8 +223,8 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
     }
 
     @Override
-    public synchronized void onTopology(Topology now) {
-        epoch = now.epoch();
+    public synchronized void onTopology(Revision now) {
+        epoch = now.topology().epoch();
         notifyAll();
     }
 

@@ -14,7 +14,6 @@ import dev.clockwise.server.front.Refusal;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.file.FileTopologySource;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -163,7 +162,7 @@ class TlsTest {
         TlsFiles tls = TlsFiles.open(certificate, key);
         Path topology = folder.resolve("topology.yaml");
         Files.writeString(topology, "clockwise: 1\nnodes: []\n");
-        try (TopologySource source = FileTopologySource.open(topology);
+        try (TopologySource source = TopologySource.open(topology);
                 RedisListener listener = RedisListener.start(
                         source,
                         new RedisListenerOptions(

@@ -1,6 +1,8 @@
 package dev.clockwise.topology;
 
 import dev.clockwise.Topology;
+import dev.clockwise.topology.document.Revision;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -11,11 +13,26 @@ public final class FixedTopologySource implements TopologySource {
 
     /** A source that always has this topology. */
     public FixedTopologySource(Topology topology) {
-        feed = new TopologyFeed("the topology of the command line", topology);
+        feed = new TopologyFeed(name(), Revision.of(topology));
     }
 
     @Override
-    public Topology current() {
+    public String name() {
+        return "the topology of the command line";
+    }
+
+    @Override
+    public CompletionStage<Revision> read() {
+        return CompletableFuture.completedStage(current());
+    }
+
+    @Override
+    public List<HistoryEntry> history(long first, long last) {
+        return List.of();
+    }
+
+    @Override
+    public Revision current() {
         return feed.current();
     }
 
@@ -25,7 +42,7 @@ public final class FixedTopologySource implements TopologySource {
     }
 
     @Override
-    public CompletionStage<Topology> propose(long expectedEpoch, Topology next, NoActiveNode noActiveNode) {
+    public CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
         return CompletableFuture.failedFuture(new IllegalArgumentException(
                 "a topology of the command line cannot be changed: name a file by -t; nothing was changed"));
     }

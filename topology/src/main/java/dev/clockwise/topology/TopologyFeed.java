@@ -1,9 +1,11 @@
 package dev.clockwise.topology;
 
-import dev.clockwise.Topology;
 import dev.clockwise.topology.TopologySource.Listener;
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Revision;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -12,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What every {@link TopologySource} does with the topologies that it finds: keeps the last good one, lets no epoch run
+ * What every {@link TopologySource} does with the topologies that it finds: keeps the last good one, lets no version run
  * back, and tells the listeners.
  *
  * <p>Safe for any thread. Finding ({@link #adopt}, {@link #fail}) and telling ({@link #tell}) are two steps, so that a
@@ -28,13 +30,14 @@ public final class TopologyFeed implements AutoCloseable {
      */
 
     private static final Logger LOG = LoggerFactory.getLogger(TopologyFeed.class);
+    private static final int MOST_LOGGED = 64;
 
     /** A topology that holds, and the problem of the update after it, if that failed. */
-    private record State(Topology topology, @Nullable RuntimeException problem) {}
+    private record State(Revision revision, @Nullable RuntimeException problem) {}
 
     private final class Told implements Subscription {
         private final Listener listener;
-        private long epoch = -1;
+        private long version = -1;
         private @Nullable RuntimeException problem;
         private volatile boolean closed;
 
@@ -54,19 +57,22 @@ public final class TopologyFeed implements AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
     private volatile State state;
 
+    /** The problems that were logged since the last good document. */
+    private final Set<String> logged = new HashSet<>();
+
     /**
      * A feed that begins with a topology.
      *
      * @param name what messages call the source
      */
-    public TopologyFeed(String name, Topology first) {
+    public TopologyFeed(String name, Revision first) {
         this.name = name;
         this.state = new State(first, null);
     }
 
     /** The last good topology. */
-    public Topology current() {
-        return state.topology;
+    public Revision current() {
+        return state.revision;
     }
 
     /** See {@link TopologySource#watch}. */
@@ -78,39 +84,61 @@ public final class TopologyFeed implements AutoCloseable {
     }
 
     /**
-     * Takes a topology that was found: it holds from now on if its epoch is above that of the current one, and changes
+     * Takes a topology that was found: it holds from now on if its version is above that of the current one, and changes
      * nothing if it equals it.
      *
-     * @throws DocumentException if its epoch is lower, or the same with another content; the current one stays
+     * @throws DocumentException if its version is lower, or the same with another content; the current one stays
      */
-    public synchronized void adopt(Topology found) {
-        Topology current = state.topology;
-        if (found.epoch() < current.epoch()) {
-            throw refused(current, "epoch must not run back from " + current.epoch() + " (was " + found.epoch() + ")");
-        }
-        boolean same = found.equals(current);
-        if (found.epoch() == current.epoch() && !same) {
-            throw refused(current, "a change must raise the epoch (was " + found.epoch() + " with another content)");
-        }
-        if (same && state.problem != null) {
-            LOG.info("topology of epoch {} is there again, which stayed in use", current.epoch());
-        }
-        if (!same || state.problem != null) {
-            state = new State(same ? current : found, null);
-        }
+    public void adopt(Revision found) {
+        adopt(found, null);
     }
 
-    private DocumentException refused(Topology current, String problem) {
-        String remedy = current.epoch() == Long.MAX_VALUE
-                ? "no higher epoch exists, so stop all routers, set a lower epoch, and start them again"
-                : "set it to " + current.nextEpoch() + " or more";
+    /** The same, but {@code remaining} is a problem that a good document does not end. */
+    synchronized void adopt(Revision found, @Nullable RuntimeException remaining) {
+        Revision current = state.revision;
+        boolean same = found.equals(current);
+        if (found.version() <= current.version() && !same) {
+            throw refused(current, found);
+        }
+        if (remaining != null) {
+            fail(remaining);
+        } else if (state.problem != null) {
+            LOG.info("{} is good again, at version {}", name, found.version());
+            logged.clear();
+        }
+        state = new State(same ? current : found, remaining == null ? null : state.problem);
+    }
+
+    /** Whoever has only ever written an epoch is told about the epoch. */
+    private DocumentException refused(Revision current, Revision found) {
+        boolean onlyEpochs = current.version() == current.topology().epoch() && found.version() == found.topology().epoch();
+        String field = onlyEpochs ? "epoch" : "version";
+        String problem;
+        if (found.version() < current.version()) {
+            problem = field + " must not run back from " + current.version() + " (was " + found.version() + ")";
+        } else if (found.topology().epoch() > current.topology().epoch()) {
+            problem = "a change must raise the version, not only the epoch (was still version " + found.version() + ")";
+        } else {
+            problem = "a change must raise the " + field + " (was " + found.version() + " with another content)";
+        }
+        String remedy = current.version() == Long.MAX_VALUE
+                ? "no higher " + field + " exists, so stop all routers, set a lower " + field + ", and start them again"
+                : (onlyEpochs ? "set it to " : "write version: ") + (current.version() + 1) + " or more";
         return new DocumentException(name, problem + ": " + remedy); // what stays in use is told of all problems
     }
 
-    /** Notes that an update failed; the current topology stays. Logs it. */
+    /** Notes that an update failed; the current revision stays. A problem that lasts is logged and told once. */
     public synchronized void fail(RuntimeException problem) {
-        LOG.warn("topology update failed, epoch {} stays in use: {}", state.topology.epoch(), problem.getMessage());
-        state = new State(state.topology, problem);
+        String message = String.valueOf(problem.getMessage());
+        if (logged.size() == MOST_LOGGED) {
+            logged.clear();
+        }
+        if (logged.add(message)) {
+            LOG.warn("topology update failed, version {} stays in use: {}", state.revision.version(), message);
+        }
+        if (state.problem == null || !message.equals(state.problem.getMessage())) {
+            state = new State(state.revision, problem);
+        }
     }
 
     /** Tells every listener what it has not heard, unless another call is doing so and will. Call it outside locks. */
@@ -128,10 +156,10 @@ public final class TopologyFeed implements AutoCloseable {
     }
 
     private static void tell(Told told, State state) {
-        boolean isNew = told.epoch < state.topology.epoch();
+        boolean isNew = told.version < state.revision.version();
         if (isNew) {
-            told.epoch = state.topology.epoch();
-            call(told, listener -> listener.onTopology(state.topology));
+            told.version = state.revision.version();
+            call(told, listener -> listener.onRevision(state.revision));
         }
         RuntimeException problem = state.problem;
         if (told.problem != problem) {

@@ -1,17 +1,39 @@
 package dev.clockwise.topology;
 
-import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.file.FileStore;
+import dev.clockwise.topology.store.StoreException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The one place that tells all routers which topology holds, and through which it is changed.
  *
- * <p>Epochs never run back: a source adopts a topology only when its epoch is above that of the one it holds. An update
+ * <p>Versions never run back: a source adopts a topology only when its version is above that of the one it holds. An update
  * that cannot be read, or breaks this rule, is reported to listeners and the last good topology stays. Safe for any
  * thread.
  */
 public interface TopologySource extends AutoCloseable {
+
+    /**
+     * Follows {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY} or a file. {@link StoreSource#builder} has more options.
+     *
+     * @throws DocumentException if the store cannot be read or holds no topology
+     */
+    static StoreSource open(String name) {
+        return StoreSource.builder(Stores.open(name)).open();
+    }
+
+    /**
+     * Follows a file.
+     *
+     * @throws DocumentException if it cannot be read or holds no topology
+     */
+    static StoreSource open(Path file) {
+        return StoreSource.builder(new FileStore(file)).open();
+    }
 
     /**
      * Hears of changes. A source tells its listeners one after the other; what one of them throws is logged and
@@ -21,13 +43,14 @@ public interface TopologySource extends AutoCloseable {
     interface Listener {
 
         /**
-         * A topology holds from now on. Epochs rise from call to call; one that was replaced before it could be told is
+         * A topology holds from now on. Versions rise from call to call; one that was replaced before it could be told is
          * left out.
          */
-        void onTopology(Topology topology);
+        void onRevision(Revision revision);
 
         /**
-         * An update failed, and the topology told last still holds. Does nothing by default; sources log it as well.
+         * An update failed, and the topology told last still holds. A {@link StoreException} means that the store is away.
+         * Does nothing by default; sources log it as well.
          */
         default void onError(RuntimeException problem) {}
 
@@ -39,7 +62,25 @@ public interface TopologySource extends AutoCloseable {
     }
 
     /** The topology that this source holds: what it last read or published itself. Does not wait, O(1). */
-    Topology current();
+    Revision current();
+
+    /** What messages call this source. It holds no secret. */
+    String name();
+
+    /** Asks the store itself, after this call. The stage fails if the store is away or its document is refused. */
+    CompletionStage<Revision> read();
+
+    /** All that the history still has, oldest first. The last entry is the current one. Waits for the store. */
+    default List<HistoryEntry> history() {
+        return history(0, Long.MAX_VALUE);
+    }
+
+    /**
+     * The entries from one version to another, both included. Waits for the store.
+     *
+     * @throws StoreException if the store is away
+     */
+    List<HistoryEntry> history(long first, long last);
 
     /**
      * Tells the listener the current topology, then each that follows it, until the subscription or the source is
@@ -49,28 +90,31 @@ public interface TopologySource extends AutoCloseable {
      */
     Subscription watch(Listener listener);
 
-    /** Publishes a topology with at least one active node; see {@link #propose(long, Topology, NoActiveNode)}. */
-    default CompletionStage<Topology> propose(long expectedEpoch, Topology next) {
-        return propose(expectedEpoch, next, NoActiveNode.REFUSED);
+    /** Publishes a topology with at least one active node; see {@link #propose(long, Revision, String, NoActiveNode)}. */
+    default CompletionStage<Revision> propose(long expectedVersion, Revision next, String command) {
+        return propose(expectedVersion, next, command, NoActiveNode.REFUSED);
     }
 
     /**
-     * Publishes a topology if the source is still at the epoch expected. Of all who propose at one epoch, on all
+     * Publishes a topology if the source is still at the version expected. Of all who propose at one version, on all
      * machines, at most one succeeds.
      *
      * <p>On success the stage gives the topology published, and {@link #current()} is that or a later one. Otherwise it
      * fails, and nothing was changed except where the problem says that this is unknown:
      *
      * <ul>
-     *   <li>{@link EpochConflictException}: the source is at another epoch, which {@link #current()} has reached by
+     *   <li>{@link VersionConflictException}: the source is at another version, which {@link #current()} has reached by
      *       then.
-     *   <li>{@link IllegalArgumentException}: {@code next} is not of the epoch after {@code expectedEpoch}, has no
+     *   <li>{@link IllegalArgumentException}: {@code next} is not above {@code expectedVersion}, has too low an epoch, has no
      *       active node, or cannot be written or placed; its subclass {@link DocumentException}: the store cannot be
      *       read or written.
      *   <li>{@link IllegalStateException}: the source is closed.
      * </ul>
+     *
+     * @param next mostly {@code current().then(topology)}
+     * @param command what the history tells as the cause; passwords in it are left out
      */
-    CompletionStage<Topology> propose(long expectedEpoch, Topology next, NoActiveNode noActiveNode);
+    CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode);
 
     /** Stops watching: listeners hear nothing more, {@link #current()} stays as it is. Does nothing the second time. */
     @Override

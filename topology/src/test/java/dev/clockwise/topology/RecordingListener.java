@@ -1,6 +1,6 @@
 package dev.clockwise.topology;
 
-import dev.clockwise.Topology;
+import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,13 +8,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Keeps what it was told. Safe for any thread. */
 public final class RecordingListener implements TopologySource.Listener {
 
-    private final List<Topology> topologies = new CopyOnWriteArrayList<>();
+    private final List<Revision> revisions = new CopyOnWriteArrayList<>();
     private final List<RuntimeException> problems = new CopyOnWriteArrayList<>();
     private final AtomicInteger recoveries = new AtomicInteger();
 
     @Override
-    public void onTopology(Topology topology) {
-        topologies.add(topology);
+    public void onRevision(Revision revision) {
+        revisions.add(revision);
     }
 
     @Override
@@ -31,12 +31,12 @@ public final class RecordingListener implements TopologySource.Listener {
         return recoveries.get();
     }
 
-    public List<Topology> topologies() {
-        return List.copyOf(topologies);
+    public List<Revision> revisions() {
+        return List.copyOf(revisions);
     }
 
-    public List<Long> epochs() {
-        return topologies.stream().map(Topology::epoch).toList();
+    public List<Long> versions() {
+        return revisions.stream().map(Revision::version).toList();
     }
 
     public List<RuntimeException> problems() {

@@ -2,6 +2,7 @@ package dev.clockwise.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.topology.store.SchedulerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,3 +39,4 @@ class SchedulerThreadTest {
         assertThat(late).isNotDone();
     }
 }
+

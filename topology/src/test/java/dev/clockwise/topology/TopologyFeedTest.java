@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -16,8 +17,8 @@ class TopologyFeedTest {
 
     private final TopologyFeed feed = new TopologyFeed("source", at(7));
 
-    private static Topology at(long epoch) {
-        return Topology.of(Node.of("a").withAddress("host:" + epoch)).withEpoch(epoch);
+    private static Revision at(long epoch) {
+        return Revision.of(Topology.of(Node.of("a").withAddress("host:" + epoch)).withEpoch(epoch));
     }
 
     private void publish(long epoch) {
@@ -31,9 +32,9 @@ class TopologyFeedTest {
         feed.watch(listener);
         feed.adopt(at(8));
         assertThat(feed.current()).isEqualTo(at(8));
-        assertThat(listener.epochs()).containsExactly(7L);
+        assertThat(listener.versions()).containsExactly(7L);
         feed.tell();
-        assertThat(listener.epochs()).containsExactly(7L, 8L);
+        assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
@@ -43,7 +44,7 @@ class TopologyFeedTest {
         feed.adopt(at(8));
         feed.adopt(at(10));
         feed.tell();
-        assertThat(listener.epochs()).containsExactly(7L, 10L);
+        assertThat(listener.versions()).containsExactly(7L, 10L);
     }
 
     @Test
@@ -51,9 +52,9 @@ class TopologyFeedTest {
         assertThatThrownBy(() -> feed.adopt(at(6)))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage("source: epoch must not run back from 7 (was 6): set it to 8 or more");
-        assertThatThrownBy(() -> feed.adopt(at(8).withEpoch(7)))
+        assertThatThrownBy(() -> feed.adopt(Revision.of(at(8).topology().withEpoch(7))))
                 .hasMessage("source: a change must raise the epoch (was 7 with another content): set it to 8 or more");
-        Topology same = feed.current();
+        Revision same = feed.current();
         feed.adopt(at(7));
         assertThat(feed.current()).isSameAs(same);
     }
@@ -71,7 +72,7 @@ class TopologyFeedTest {
         feed.fail(new DocumentException("source", "second"));
         feed.tell();
         assertThat(listener.problems()).hasSize(2);
-        assertThat(listener.epochs()).containsExactly(7L);
+        assertThat(listener.versions()).containsExactly(7L);
     }
 
     @Test
@@ -89,7 +90,7 @@ class TopologyFeedTest {
         feed.tell();
         publish(8);
         assertThat(listener.recoveries()).isEqualTo(1);
-        assertThat(listener.epochs()).containsExactly(7L, 8L);
+        assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
@@ -97,7 +98,7 @@ class TopologyFeedTest {
         feed.fail(new DocumentException("source", "still bad"));
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
-        assertThat(listener.epochs()).containsExactly(7L);
+        assertThat(listener.versions()).containsExactly(7L);
         assertThat(listener.problems()).hasSize(1);
     }
 
@@ -110,19 +111,19 @@ class TopologyFeedTest {
         feed.watch(listener);
         publish(8);
         publish(9);
-        assertThat(listener.epochs()).containsExactly(7L, 8L, 9L);
+        assertThat(listener.versions()).containsExactly(7L, 8L, 9L);
     }
 
     @Test
     void aChangeMadeByAListenerIsToldAfterTheOneItHeard() {
         List<String> heard = new ArrayList<>();
         feed.watch(topology -> {
-            heard.add("first " + topology.epoch());
-            if (topology.epoch() < 9) {
-                publish(topology.epoch() + 1);
+            heard.add("first " + topology.version());
+            if (topology.version() < 9) {
+                publish(topology.version() + 1);
             }
         });
-        feed.watch(topology -> heard.add("second " + topology.epoch()));
+        feed.watch(topology -> heard.add("second " + topology.version()));
         assertThat(heard).containsExactly("first 7", "first 8", "first 9", "second 9");
         publish(10);
         assertThat(heard).endsWith("first 10", "second 10");
@@ -133,14 +134,14 @@ class TopologyFeedTest {
         RecordingListener listener = new RecordingListener();
         Subscription[] own = new Subscription[1];
         own[0] = feed.watch(topology -> {
-            listener.onTopology(topology);
+            listener.onRevision(topology);
             if (own[0] != null) {
                 own[0].close();
             }
         });
         publish(8);
         publish(9);
-        assertThat(listener.epochs()).containsExactly(7L, 8L);
+        assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
@@ -165,15 +166,15 @@ class TopologyFeedTest {
         for (Thread thread : threads) {
             thread.join();
         }
-        assertThat(feed.current().epoch()).isEqualTo(4007);
+        assertThat(feed.current().version()).isEqualTo(4007);
         for (RecordingListener listener : listeners) {
-            assertThat(listener.epochs()).isSorted().doesNotHaveDuplicates().endsWith(4007L);
+            assertThat(listener.versions()).isSorted().doesNotHaveDuplicates().endsWith(4007L);
         }
     }
 
     private void publishNext() {
         synchronized (this) {
-            feed.adopt(at(feed.current().epoch() + 1));
+            feed.adopt(at(feed.current().version() + 1));
         }
         feed.tell();
     }

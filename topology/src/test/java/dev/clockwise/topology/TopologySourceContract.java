@@ -10,6 +10,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.testkit.Property;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ public abstract class TopologySourceContract {
 
     private final List<TopologySource> opened = new ArrayList<>();
 
-    /** Empties the store and puts a document into it, as if by hand, past all rules. */
+    /** Puts a document into the store of this test, as if by hand, past all rules. */
     protected abstract void store(String document) throws Exception;
 
     /** Another client of the store, as if in another process. */
@@ -38,7 +39,7 @@ public abstract class TopologySourceContract {
     /** Lets so much time pass that every client has heard of everything. */
     protected abstract void passTime();
 
-    private TopologySource source(Topology topology) throws Exception {
+    private TopologySource source(Revision topology) throws Exception {
         store(TopologyDocument.write(topology, DocumentFormat.YAML));
         return another();
     }
@@ -55,9 +56,9 @@ public abstract class TopologySourceContract {
     }
 
     /** A topology of that epoch whose nodes tell which. */
-    protected static Topology at(long epoch) {
-        return Topology.of(Node.of("a"), Node.of("b").withAddress("host:" + epoch))
-                .withEpoch(epoch);
+    protected static Revision at(long epoch) {
+        return Revision.of(Topology.of(Node.of("a"), Node.of("b").withAddress("host:" + epoch))
+                .withEpoch(epoch));
     }
 
     private void eventually(BooleanSupplier condition) {
@@ -65,12 +66,12 @@ public abstract class TopologySourceContract {
         assertThat(condition.getAsBoolean()).as("the condition holds at last").isTrue();
     }
 
-    private Topology published(CompletionStage<Topology> stage) {
+    private Revision published(CompletionStage<Revision> stage) {
         eventually(() -> stage.toCompletableFuture().isDone());
         return stage.toCompletableFuture().join();
     }
 
-    private Throwable refused(CompletionStage<Topology> stage) {
+    private Throwable refused(CompletionStage<Revision> stage) {
         passTimeUntil(() -> stage.toCompletableFuture().isDone());
         CompletionException refusal = catchThrowableOfType(
                 CompletionException.class, () -> stage.toCompletableFuture().join());
@@ -87,44 +88,45 @@ public abstract class TopologySourceContract {
     void proposalsArePublishedToEveryone() throws Exception {
         TopologySource source = source(at(7));
         TopologySource other = another();
-        assertThat(published(source.propose(7, at(8)))).isEqualTo(at(8));
+        assertThat(published(source.propose(7, at(8), "test"))).isEqualTo(at(8));
         assertThat(source.current()).isEqualTo(at(8));
         eventually(() -> other.current().equals(at(8)));
-        published(other.propose(8, at(9)));
+        published(other.propose(8, at(9), "test"));
         eventually(() -> source.current().equals(at(9)));
         assertThat(another().current()).isEqualTo(at(9));
     }
 
     @Test
-    void ofTwoProposalsAtOneEpochOneIsPublished() throws Exception {
+    void ofTwoProposalsAtOneVersionOneIsPublished() throws Exception {
         TopologySource source = source(at(7));
         TopologySource other = another();
-        published(source.propose(7, at(8)));
-        Throwable refusal = refused(other.propose(7, at(8).plus(Node.of("c")).withEpoch(8)));
-        assertThat(refusal).isInstanceOf(EpochConflictException.class).hasMessageContainingAll("epoch 7", "epoch 8");
-        assertThat(((EpochConflictException) refusal).expected()).isEqualTo(7);
-        assertThat(((EpochConflictException) refusal).actual()).isEqualTo(8);
+        published(source.propose(7, at(8), "test"));
+        Throwable refusal = refused(other.propose(7, at(7).then(at(7).topology().plus(Node.of("c"))), "late"));
+        assertThat(refusal).isInstanceOf(VersionConflictException.class).hasMessageContainingAll("version 7", "version 8", ": test");
+        assertThat(((VersionConflictException) refusal).expected()).isEqualTo(7);
+        assertThat(((VersionConflictException) refusal).actual()).isEqualTo(at(8));
+        assertThat(((VersionConflictException) refusal).since()).extracting(HistoryEntry::revision).containsExactly(at(8));
         assertThat(other.current()).as("the loser knows what it lost to").isEqualTo(at(8));
         assertThat(another().current()).isEqualTo(at(8));
     }
 
     @Test
-    void proposalsMustExpectTheEpochThatHolds() throws Exception {
+    void proposalsMustExpectTheVersionThatHolds() throws Exception {
         TopologySource source = source(at(7));
-        assertThat(refused(source.propose(6, at(7)))).isInstanceOf(EpochConflictException.class);
-        assertThat(refused(source.propose(8, at(9)))).isInstanceOf(EpochConflictException.class);
+        assertThat(refused(source.propose(6, at(7), "test"))).isInstanceOf(VersionConflictException.class);
+        assertThat(refused(source.propose(8, at(9), "test"))).isInstanceOf(VersionConflictException.class);
         assertThat(source.current()).isEqualTo(at(7));
     }
 
     @Test
-    void proposalsMustBeOfTheNextEpoch() throws Exception {
+    void proposalsMustRaiseTheVersion() throws Exception {
         TopologySource source = source(at(7));
-        for (long epoch : new long[] {0, 7, 9, Long.MAX_VALUE}) {
-            assertThat(refused(source.propose(7, at(epoch))))
+        for (long epoch : new long[] {0, 7}) {
+            assertThat(refused(source.propose(7, at(epoch), "test")))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("epoch after the expected 7 (was " + epoch + ")");
+                    .hasMessageContaining("version above the expected 7 (was " + epoch + ")");
         }
-        assertThat(refused(source.propose(Long.MAX_VALUE, at(0)))).isInstanceOf(IllegalArgumentException.class);
+        assertThat(refused(source.propose(Long.MAX_VALUE, at(0), "test"))).isInstanceOf(IllegalArgumentException.class);
         assertThat(source.current()).isEqualTo(at(7));
     }
 
@@ -132,21 +134,21 @@ public abstract class TopologySourceContract {
     @Test
     void aTopologyWithoutActiveNodeMustBeMeant() throws Exception {
         TopologySource source = source(at(7));
-        Topology none = Topology.of(Node.of("a").withWeight(0)).withEpoch(8);
-        assertThat(refused(source.propose(7, none)))
+        Revision none = at(7).then(Topology.of(Node.of("a").withWeight(0)));
+        assertThat(refused(source.propose(7, none, "test")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must have an active node (has none of 1)");
-        assertThat(refused(source.propose(7, Topology.of().withEpoch(8)))).isInstanceOf(IllegalArgumentException.class);
+        assertThat(refused(source.propose(7, at(7).then(Topology.of()), "test"))).isInstanceOf(IllegalArgumentException.class);
         assertThat(source.current()).isEqualTo(at(7));
-        assertThat(published(source.propose(7, none, NoActiveNode.ALLOWED))).isEqualTo(none);
+        assertThat(published(source.propose(7, none, "test", NoActiveNode.ALLOWED))).isEqualTo(none);
         assertThat(another().current()).isEqualTo(none);
     }
 
     @Test
     void whatCouldNotBeReadBackIsNotPublished() throws Exception {
         TopologySource source = source(at(7));
-        Topology tooLarge = at(8).with(Node.of("a").withWeight(1_000_000)).withEpoch(8);
-        assertThat(refused(source.propose(7, tooLarge)))
+        Revision tooLarge = at(7).then(at(7).topology().with(Node.of("a").withWeight(1_000_000)));
+        assertThat(refused(source.propose(7, tooLarge, "test")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("a ring has at most 1048576 points");
         assertThat(another().current()).isEqualTo(at(7));
@@ -157,11 +159,11 @@ public abstract class TopologySourceContract {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         source.watch(listener);
-        eventually(() -> listener.topologies().equals(List.of(at(7))));
-        published(source.propose(7, at(8)));
-        eventually(() -> listener.epochs().equals(List.of(7L, 8L)));
-        published(another().propose(8, at(9)));
-        eventually(() -> listener.topologies().equals(List.of(at(7), at(8), at(9))));
+        eventually(() -> listener.revisions().equals(List.of(at(7))));
+        published(source.propose(7, at(8), "test"));
+        eventually(() -> listener.versions().equals(List.of(7L, 8L)));
+        published(another().propose(8, at(9), "test"));
+        eventually(() -> listener.revisions().equals(List.of(at(7), at(8), at(9))));
         assertThat(listener.problems()).isEmpty();
     }
 
@@ -181,7 +183,7 @@ public abstract class TopologySourceContract {
         store(TopologyDocument.write(at(8), DocumentFormat.JSON));
         eventually(() -> source.current().equals(at(8)));
         passTime();
-        assertThat(listener.epochs()).containsExactly(7L, 8L);
+        assertThat(listener.versions()).containsExactly(7L, 8L);
         assertThat(listener.problems()).hasSize(1);
     }
 
@@ -189,7 +191,7 @@ public abstract class TopologySourceContract {
     void nothingIsPublishedOverABadUpdate() throws Exception {
         TopologySource source = source(at(7));
         store("clockwise: 1\nnodes: oops\n");
-        assertThat(refused(source.propose(7, at(8))))
+        assertThat(refused(source.propose(7, at(8), "test")))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining(":2:8: nodes must be a list (was oops)");
         assertThat(source.current()).isEqualTo(at(7));
@@ -207,8 +209,8 @@ public abstract class TopologySourceContract {
                 .satisfies(problem -> assertThat(problem)
                         .hasMessageEndingWith("epoch must not run back from 7 (was 5): set it to 8 or more"));
         assertThat(source.current()).isEqualTo(at(7));
-        assertThat(refused(source.propose(5, at(6)))).hasMessageContaining("epoch must not run back");
-        assertThat(refused(source.propose(7, at(8)))).hasMessageContaining("epoch must not run back");
+        assertThat(refused(source.propose(5, at(6), "test"))).hasMessageContaining("epoch must not run back");
+        assertThat(refused(source.propose(7, at(8), "test"))).hasMessageContaining("epoch must not run back");
     }
 
     @Test
@@ -216,14 +218,14 @@ public abstract class TopologySourceContract {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         source.watch(listener);
-        store(TopologyDocument.write(at(8).withEpoch(7), DocumentFormat.YAML));
+        store(TopologyDocument.write(at(8).topology().withEpoch(7), DocumentFormat.YAML));
         eventually(() -> !listener.problems().isEmpty());
         assertThat(listener.problems())
                 .singleElement()
                 .satisfies(problem -> assertThat(problem)
                         .hasMessageContaining("a change must raise the epoch (was 7 with another content)"));
         assertThat(source.current()).isEqualTo(at(7));
-        assertThat(refused(source.propose(7, at(8))))
+        assertThat(refused(source.propose(7, at(8), "test")))
                 .as("a proposal does not overwrite what somebody wrote by hand")
                 .hasMessageContaining("a change must raise the epoch");
     }
@@ -235,7 +237,7 @@ public abstract class TopologySourceContract {
         source.watch(listener);
         store(TopologyDocument.write(at(7), DocumentFormat.JSON));
         passTime();
-        assertThat(listener.epochs()).containsExactly(7L);
+        assertThat(listener.versions()).containsExactly(7L);
         assertThat(listener.problems()).isEmpty();
     }
 
@@ -249,27 +251,27 @@ public abstract class TopologySourceContract {
             throw new IllegalStateException("a listener's own fault, thrown by a test");
         });
         source.watch(after);
-        published(source.propose(7, at(8)));
+        published(source.propose(7, at(8), "test"));
         eventually(
-                () -> before.epochs().equals(List.of(7L, 8L)) && after.epochs().equals(List.of(7L, 8L)));
-        published(source.propose(8, at(9)));
-        eventually(() -> after.epochs().equals(List.of(7L, 8L, 9L)));
+                () -> before.versions().equals(List.of(7L, 8L)) && after.versions().equals(List.of(7L, 8L)));
+        published(source.propose(8, at(9), "test"));
+        eventually(() -> after.versions().equals(List.of(7L, 8L, 9L)));
     }
 
     @Test
     void aListenerMayCallTheSource() throws Exception {
         TopologySource source = source(at(7));
-        CompletableFuture<CompletionStage<Topology>> proposal = new CompletableFuture<>();
+        CompletableFuture<CompletionStage<Revision>> proposal = new CompletableFuture<>();
         RecordingListener inner = new RecordingListener();
         source.watch(topology -> {
-            if (topology.epoch() == 7) {
+            if (topology.version() == 7) {
                 source.watch(inner);
-                proposal.complete(source.propose(7, at(8)));
+                proposal.complete(source.propose(7, at(8), "test"));
             }
         });
         eventually(proposal::isDone);
         assertThat(published(proposal.join())).isEqualTo(at(8));
-        eventually(() -> inner.epochs().equals(List.of(7L, 8L)));
+        eventually(() -> inner.versions().equals(List.of(7L, 8L)));
     }
 
     @Test
@@ -277,12 +279,12 @@ public abstract class TopologySourceContract {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         Subscription subscription = source.watch(listener);
-        eventually(() -> listener.epochs().equals(List.of(7L)));
+        eventually(() -> listener.versions().equals(List.of(7L)));
         subscription.close();
         subscription.close();
-        published(source.propose(7, at(8)));
+        published(source.propose(7, at(8), "test"));
         passTime();
-        assertThat(listener.epochs()).containsExactly(7L);
+        assertThat(listener.versions()).containsExactly(7L);
     }
 
     @Test
@@ -290,14 +292,14 @@ public abstract class TopologySourceContract {
         TopologySource source = source(at(7));
         RecordingListener listener = new RecordingListener();
         source.watch(listener);
-        eventually(() -> listener.epochs().equals(List.of(7L)));
+        eventually(() -> listener.versions().equals(List.of(7L)));
         source.close();
         source.close();
-        published(another().propose(7, at(8)));
+        published(another().propose(7, at(8), "test"));
         passTime();
         assertThat(source.current()).isEqualTo(at(7));
-        assertThat(listener.epochs()).containsExactly(7L);
-        assertThat(refused(source.propose(8, at(9))))
+        assertThat(listener.versions()).containsExactly(7L);
+        assertThat(refused(source.propose(8, at(9), "test")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("closed");
     }
@@ -305,7 +307,7 @@ public abstract class TopologySourceContract {
     @Test
     void whoReadsAndProposesInTurnLosesNoChange() throws Exception {
         Topology start = Topology.of(Node.of("n0"));
-        TopologySource first = source(start);
+        TopologySource first = source(Revision.of(start));
         TopologySource second = another();
         Property.check("no change is lost", 1, random -> {
             for (int i = 1; i <= 40; i++) {
@@ -313,16 +315,16 @@ public abstract class TopologySourceContract {
                 Node node = Node.of("n" + i);
                 boolean done = false;
                 while (!done) {
-                    Topology current = source.current();
-                    CompletionStage<Topology> stage = source.propose(current.epoch(), current.plus(node));
+                    Revision current = source.current();
+                    CompletionStage<Revision> stage = source.propose(current.version(), current.then(current.topology().plus(node)), "test");
                     eventually(() -> stage.toCompletableFuture().isDone());
                     done = !stage.toCompletableFuture().isCompletedExceptionally();
                 }
             }
         });
         eventually(() -> first.current().equals(second.current()));
-        assertThat(first.current().epoch()).isEqualTo(41);
-        assertThat(first.current().nodes())
+        assertThat(first.current().version()).isEqualTo(41);
+        assertThat(first.current().topology().nodes())
                 .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(0, 40)
                         .mapToObj(i -> Node.of("n" + i))
                         .toList());

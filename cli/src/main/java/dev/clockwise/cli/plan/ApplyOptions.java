@@ -5,7 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.file.FileTopologySource;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,11 +69,12 @@ final class ApplyOptions {
 
     /** Replaces the topology in the file, and tells {@code done} what happened. */
     static void apply(Path file, Topology before, Topology after, Consumer<String> done) {
-        try (TopologySource source = FileTopologySource.open(file)) {
+        try (TopologySource source = TopologySource.open(file)) {
+            Revision read = source.current();
             // An edit by hand may leave the epoch as it was, so the whole topology is compared.
-            if (!source.current().equals(before)) {
+            if (!source.current().topology().equals(before)) {
                 throw refused(file + " was changed by someone else (read at epoch " + before.epoch() + ", now at epoch "
-                        + source.current().epoch() + "): look at it, then plan again");
+                        + source.current().topology().epoch() + "): look at it, then plan again");
             }
             if (isSame(before, after)) {
                 done.accept("nothing to apply: " + file + " stays at epoch " + before.epoch());
@@ -82,14 +83,14 @@ final class ApplyOptions {
             String owners = owners(file);
             Path copy = CommentedCopy.of(file, before.epoch());
             try {
-                source.propose(before.epoch(), after).toCompletableFuture().join();
+                source.propose(read.version(), read.then(after), "clockwise plan --apply").toCompletableFuture().join();
             } catch (CompletionException e) {
                 if (copy != null) {
                     Files.delete(copy);
                 }
                 throw e;
             }
-            done.accept("applied: " + file + " is now at epoch " + after.epoch());
+            done.accept("applied: " + file + " is now at epoch " + read.then(after).topology().epoch());
             if (copy != null) {
                 done.accept("note: the new file has no comments; the old text is in " + copy);
             }

@@ -7,6 +7,7 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,12 +23,12 @@ final class DemoTopology implements AutoCloseable {
 
     private final Watchdog watchdog;
 
-    /** Writes so many nodes, named node-1 and so on. The epoch is 0, so it is 1 when they have their addresses. */
+    /** Writes so many nodes, named node-1 and so on. The version is 0, so it is 1 when they have their addresses. */
     DemoTopology(int count) throws IOException {
         List<Node> nodes = IntStream.rangeClosed(1, count)
                 .mapToObj(i -> Node.of("node-" + i).withAddress(EmbeddedServers.WORD))
                 .toList();
-        String text = TopologyDocument.write(Topology.of(SLOTS, nodes).withEpoch(0), DocumentFormat.YAML);
+        String text = TopologyDocument.write(Revision.of(0, Topology.of(SLOTS, nodes)), DocumentFormat.YAML);
         watchdog = Watchdog.ofFolder("clockwise-up-");
         try {
             Files.writeString(file(), text);

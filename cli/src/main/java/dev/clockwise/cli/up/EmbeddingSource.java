@@ -3,17 +3,19 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
-import dev.clockwise.topology.EpochConflictException;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.VersionConflictException;
 import dev.clockwise.topology.NoActiveNode;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologyFeed;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
-import dev.clockwise.topology.file.FileTopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.file.FileStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -22,16 +24,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A topology file whose nodes may have the address {@code embedded}. Listeners never see that word. This source starts the
- * servers, writes their addresses to the file as the next epoch, and tells that epoch.
+ * servers, writes their addresses to the file as the next version, and tells that version.
  *
  * <p>At its end it writes the word back, so the file can be served again. Safe for any thread.
  */
 final class EmbeddingSource implements TopologySource {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddingSource.class);
-
-    /** How often the file is looked at. */
-    private static final Duration LOOK = Duration.ofMillis(250);
 
     private final Path path;
     private final TopologySource file;
@@ -41,7 +40,7 @@ final class EmbeddingSource implements TopologySource {
 
     private EmbeddingSource(Path path) {
         this.path = path;
-        file = FileTopologySource.builder(path).interval(LOOK).open();
+        file = TopologySource.open(path);
         served = new TopologyFeed(path.toString(), file.current());
     }
 
@@ -67,12 +66,12 @@ final class EmbeddingSource implements TopologySource {
         return servers.has(node);
     }
 
-    private void found(Topology topology) {
-        if (EmbeddedServers.areWantedBy(topology)) {
+    private void found(Revision revision) {
+        if (EmbeddedServers.areWantedBy(revision.topology())) {
             // The file's thread calls this, and it must not wait for a proposal.
             new Thread(this::embedOrTell, "clockwise-embedded").start();
         } else {
-            served.adopt(topology);
+            served.adopt(revision);
             served.tell();
         }
     }
@@ -87,12 +86,12 @@ final class EmbeddingSource implements TopologySource {
     }
 
     /** Replaces each word in the file by an address, and gives the topology that has no word left. */
-    private synchronized Topology embed() {
-        Topology running = served.current();
-        Topology now = file.current();
+    private synchronized Revision embed() {
+        Topology running = served.current().topology();
+        Revision now = file.current();
         try {
-            while (!closed && EmbeddedServers.areWantedBy(now)) {
-                running = servers.withAddresses(now, running);
+            while (!closed && EmbeddedServers.areWantedBy(now.topology())) {
+                running = servers.withAddresses(now.topology(), running);
                 replace(now, running);
                 now = file.current();
             }
@@ -106,13 +105,15 @@ final class EmbeddingSource implements TopologySource {
     }
 
     /** Compare-and-set. If somebody else was faster, {@code file} has their topology afterwards. */
-    private void replace(Topology before, Topology after) throws IOException {
+    private void replace(Revision before, Topology after) throws IOException {
+        FileStore.refuseConfigMap(path);
+        Revision next = before.withTopology(after.withEpoch(before.topology().epoch())).withVersion(before.then(after).version());
         if (!Files.isRegularFile(path) || !Files.isWritable(path) || !Files.isWritable(path.resolveSibling("."))) {
             throw new IOException("up must write their addresses to the file: make it and its folder writable, or serve a copy");
         }
-        Path copy = CommentedCopy.of(path, before.epoch());
+        Path copy = CommentedCopy.of(path, before.topology().epoch());
         try {
-            file.propose(before.epoch(), after, NoActiveNode.ALLOWED).toCompletableFuture().join();
+            file.propose(before.version(), next, "clockwise up (embedded nodes)", NoActiveNode.ALLOWED).toCompletableFuture().join();
             if (copy != null) {
                 LOG.info("{} was rewritten for its embedded nodes, without comments; the old text is in {}", path, copy);
             }
@@ -120,14 +121,29 @@ final class EmbeddingSource implements TopologySource {
             if (copy != null) {
                 Files.delete(copy);
             }
-            if (!(e.getCause() instanceof EpochConflictException)) {
+            if (!(e.getCause() instanceof VersionConflictException)) {
                 throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
             }
         }
     }
 
     @Override
-    public Topology current() {
+    public String name() {
+        return file.name();
+    }
+
+    @Override
+    public CompletionStage<Revision> read() {
+        return file.read();
+    }
+
+    @Override
+    public List<HistoryEntry> history(long first, long last) {
+        return file.history(first, last);
+    }
+
+    @Override
+    public Revision current() {
         return served.current();
     }
 
@@ -143,7 +159,7 @@ final class EmbeddingSource implements TopologySource {
 
     private record ProblemsOnly(Listener listener) implements Listener {
         @Override
-        public void onTopology(Topology topology) {}
+        public void onRevision(Revision revision) {}
 
         @Override
         public void onError(RuntimeException problem) {
@@ -157,8 +173,8 @@ final class EmbeddingSource implements TopologySource {
     }
 
     @Override
-    public CompletionStage<Topology> propose(long expectedEpoch, Topology next, NoActiveNode noActiveNode) {
-        return file.propose(expectedEpoch, next, noActiveNode);
+    public CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
+        return file.propose(expectedVersion, next, command, noActiveNode);
     }
 
     @Override
@@ -166,8 +182,8 @@ final class EmbeddingSource implements TopologySource {
         closed = true;
         served.close();
         try (servers; file) {
-            for (Topology now = file.current(); now.nodes().stream().anyMatch(servers::has); now = file.current()) {
-                replace(now, servers.withWords(now));
+            for (Revision now = file.current(); now.topology().nodes().stream().anyMatch(servers::has); now = file.current()) {
+                replace(now, servers.withWords(now.topology()));
             }
         } catch (IOException e) {
             LOG.warn("{} still names servers that have ended ({}): set their addresses to embedded again", path, e.getMessage());

@@ -96,7 +96,7 @@ final class ServedDocument {
 
     private void tell(Server.RunningCluster served) {
         String host = served.listener().address().getAddress().getHostAddress();
-        Topology now = served.source().current();
+        Topology now = served.source().current().topology();
         terminal.line("serving cluster " + served.cluster().name() + " on "
                 + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
                 + served.listener().address().getPort() + ": "

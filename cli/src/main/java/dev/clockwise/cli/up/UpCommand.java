@@ -174,7 +174,7 @@ public final class UpCommand implements Callable<Integer> {
         if (options == null) {
             return null;
         }
-        boolean ownServers = source instanceof EmbeddingSource own && source.current().nodes().stream().anyMatch(own::started);
+        boolean ownServers = source instanceof EmbeddingSource own && source.current().topology().nodes().stream().anyMatch(own::started);
         try {
             return Admin.start(options, Served.by(List.of(listener), Version.NUMBER), ownServers);
         } catch (IOException e) {
@@ -205,7 +205,7 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     private void tell(RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside) throws IOException, InterruptedException {
-        Topology now = source.current();
+        Topology now = source.current().topology();
         int at = listener.address().getPort();
         terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
                 + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", epoch " + now.epoch());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.FleetLog;
+import dev.clockwise.topology.document.Revision;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class FleetLogTest {
     private static String logOf(Node... nodes) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Logs logs = Logs.start(new PrintStream(out, true, UTF_8), LogFormat.TEXT, System::nanoTime)) {
-            new FleetLog().onTopology(Topology.of(nodes));
+            new FleetLog().onTopology(Revision.of(Topology.of(nodes)));
             logs.flush();
         }
         return out.toString(UTF_8);

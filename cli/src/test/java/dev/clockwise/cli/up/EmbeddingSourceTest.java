@@ -7,6 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -31,8 +32,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     private final BlockingQueue<RuntimeException> problems = new LinkedBlockingQueue<>();
 
     @Override
-    public void onTopology(Topology topology) {
-        told.add(topology);
+    public void onRevision(Revision revision) {
+        told.add(revision.topology());
     }
 
     @Override
@@ -59,16 +60,16 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     void theFileHasAddressesMeanwhileAndCanBeServedAgain() throws Exception {
         Path file = write(1, 2);
         Topology written = TopologyDocument.read(file);
-        for (int epoch : new int[] {3, 5}) {
+        for (int version : new int[] {3, 5}) {
             Topology served;
             try (EmbeddingSource source = EmbeddingSource.open(file)) {
-                served = source.current();
+                served = source.current().topology();
                 assertThat(TopologyDocument.read(file)).isEqualTo(served);
                 assertThat(ask(served, "n1", "INCR k")).isEqualTo(":1");
                 assertThat(ask(served, "n2", "INCR k")).isEqualTo(":1");
             }
             assertThatThrownBy(() -> ask(served, "n1", "PING")).isInstanceOf(ConnectException.class);
-            assertThat(TopologyDocument.read(file)).isEqualTo(written.withEpoch(epoch));
+            assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(version, written));
         }
         assertThat(folder.resolve("t.yaml.epoch-1")).content().startsWith("# mine");
     }
@@ -78,7 +79,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         Path file = write(1, 1);
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
             Files.writeString(file, "clockwise: 1\nepoch: 9\nnodes: [{ id: n1, address: '"
-                    + source.current().nodes().get(0).address() + "' }, { id: other, address: 'h:1' }]");
+                    + source.current().topology().nodes().get(0).address() + "' }, { id: other, address: 'h:1' }]");
         }
         assertThat(TopologyDocument.read(file).nodes()).extracting(Node::address).containsExactly("embedded", "h:1");
     }
@@ -90,7 +91,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             Topology first = told.take();
             assertThat(ask(first, "n1", "INCR k")).isEqualTo(":1");
             assertThat(ask(first, "n2", "INCR k")).isEqualTo(":1");
-            source.propose(first.epoch(), first.minus("n2")).toCompletableFuture().get();
+            source.propose(source.current().version(), source.current().then(first.minus("n2")), "test").toCompletableFuture().get();
             assertThat(told.take().nodes()).hasSize(2);
             String pid = ask(first, "n3", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
             ProcessHandle third = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
@@ -99,7 +100,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
             write(10, 3);
             Topology next = told.take();
-            assertThat(next.epoch()).isEqualTo(11);
+            assertThat(next.epoch()).isEqualTo(10);
+            assertThat(source.current().version()).isEqualTo(11);
             assertThat(ask(next, "n1", "INCR k")).isEqualTo(":2");
             assertThat(ask(next, "n2", "INCR k")).isEqualTo(":1");
             assertThat(ask(next, "n3", "INCR k")).isEqualTo(":1");
@@ -116,7 +118,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             assertThat(problems.take()).hasMessageContaining("at most 64 nodes may be embedded (was 65)");
             write(1, 1);
             assertThat(problems.take()).hasMessageContaining("epoch must not run back");
-            assertThat(source.current()).isEqualTo(told.take());
+            assertThat(source.current().topology()).isEqualTo(told.take());
             write(6, 2);
             assertThat(ask(told.take(), "n2", "PING")).isEqualTo("+PONG");
         }

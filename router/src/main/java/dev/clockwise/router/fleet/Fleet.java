@@ -1,12 +1,13 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.Topology;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeProtocol;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.StoreException;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.LinkedHashMap;
@@ -34,16 +35,19 @@ public final class Fleet implements AutoCloseable {
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** The highest epoch that was accepted. Its table may not be published yet. */
+    /** The highest version that was accepted. Its table may not be published yet. */
     private long accepted;
 
     /** Why what the source has is not what holds, where it was refused. */
     private volatile @Nullable String refusal;
 
+    /** Why the source has no good document now. It may come and go while a refusal stays. */
+    private volatile @Nullable RuntimeException sourceProblem;
+
     private Fleet(TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options, Readmission readmission) {
         this.options = options;
-        Topology first = source.current();
-        first.nodes().forEach(NodeAddress::of);
+        Revision first = source.current();
+        requireServable(first);
         
         state = new FleetState(
                 first,
@@ -54,7 +58,7 @@ public final class Fleet implements AutoCloseable {
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
         checks = new HealthChecks(loops.values().iterator().next(), state, options.checks());
-        accepted = first.epoch();
+        accepted = first.version();
         subscription = source.watch(new Updates());
     }
 
@@ -88,39 +92,40 @@ public final class Fleet implements AutoCloseable {
     private final class Updates implements TopologySource.Listener {
 
         @Override
-        public void onTopology(Topology topology) {
-            refusal = null;
-            change(topology);
+        public void onRevision(Revision revision) {
+            sourceProblem = null;
+            change(revision);
         }
 
         @Override
         public void onError(RuntimeException problem) {
-            refusal = String.valueOf(problem.getMessage());
+            sourceProblem = problem;
         }
 
         @Override
         public void onRecovery() {
-            refusal = null;
+            sourceProblem = null;
         }
     }
 
     /** A topology change, from its beginning to its end. */
-    private synchronized void change(Topology topology) {
-        if (topology.epoch() <= accepted) {
+    private synchronized void change(Revision revision) {
+        if (revision.version() <= accepted) {
             return;
         }
         // 1. Build the next table. If that fails, the present one stays.
         RoutingTable next;
         try {
-            topology.nodes().forEach(NodeAddress::of);
-            next = RoutingTable.of(table().placement().changedTo(topology));
+            requireServable(revision);
+            next = RoutingTable.of(revision, table().placement().changedTo(revision.topology()));
         } catch (IllegalArgumentException e) {
             String problem = String.valueOf(e.getMessage());
             refusal = problem;
-            options.events().forEach(events -> events.onRefusal(topology, table().topology(), problem));
+            options.events().forEach(events -> events.onRefusal(revision, table().revision(), problem));
             return;
         }
-        accepted = topology.epoch();
+        accepted = revision.version();
+        refusal = null;
         // 2. Each loop connects to the new nodes, for a second at most. Commands still go by the present table.
         CompletableFuture<?> unused = inEachLoop(loop -> loop.prepare(next)).whenComplete((done, problem) -> {
             // 3. Publish the table, unless a newer one was faster. New commands go by it.
@@ -139,7 +144,26 @@ public final class Fleet implements AutoCloseable {
 
     /** Why what the source has now was refused, so that an earlier topology holds; null where it was not. */
     public @Nullable String refusal() {
-        return refusal;
+        RuntimeException problem = sourceProblem;
+        return problem == null || problem instanceof StoreException ? refusal : problem.getMessage();
+    }
+
+    /** Why the store of the topology cannot be reached; null while it can. */
+    public @Nullable String storeAway() {
+        return sourceProblem instanceof StoreException away ? away.getMessage() : null;
+    }
+
+    /**
+     * Refuses what a router cannot carry out. While keys are copied, it serves as if none were.
+     *
+     * @throws IllegalArgumentException if the state is holding, or a node has no address
+     */
+    public static void requireServable(Revision revision) {
+        if (revision.state() == Revision.State.HOLDING) {
+            throw new IllegalArgumentException("state must be plain or copying, because this router cannot hold commands"
+                    + " (was holding): publish a plain document, or use a newer router");
+        }
+        revision.topology().nodes().forEach(NodeAddress::of);
     }
 
     /** How each node serves, in the order of their ids. */

@@ -1,5 +1,6 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.topology.document.Revision;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Locale;
@@ -15,9 +16,11 @@ public final class FleetLog implements FleetEvents {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 
     @Override
-    public void onTopology(Topology topology) {
+    public void onTopology(Revision revision) {
+        Topology topology = revision.topology();
         LOG.info(
-                "topology of epoch {} holds, {} nodes",
+                "topology of version {} holds, epoch {}, {} nodes",
+                revision.version(),
                 topology.epoch(),
                 topology.nodes().size());
         warnOfSlips("the new topology", topology);
@@ -48,8 +51,8 @@ public final class FleetLog implements FleetEvents {
     }
 
     @Override
-    public void onRefusal(Topology refused, Topology kept, String why) {
-        LOG.error("topology of epoch {} was refused, that of epoch {} stays: {}", refused.epoch(), kept.epoch(), why);
+    public void onRefusal(Revision refused, Revision kept, String why) {
+        LOG.error("topology of version {} was refused, that of version {} stays: {}", refused.version(), kept.version(), why);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.Topology;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Endpoint;
@@ -56,7 +55,7 @@ public final class FleetLoop {
     private RoutingTable table;
 
     /** The topology that is on its way, or else the present one. */
-    private Topology newest;
+    private RoutingTable newest;
 
     private int turn;
 
@@ -69,7 +68,7 @@ public final class FleetLoop {
         this.state = state;
         this.observer = state.observer(first);
         this.table = state.table();
-        this.newest = table.topology();
+        this.newest = table;
     }
 
     /** The present table. If it is new, this loop first {@linkplain #catchUp catches up}. Ask once for each command. */
@@ -80,7 +79,7 @@ public final class FleetLoop {
 
     /** Connects to the new nodes of a table that is on its way, and lets the watchers prepare. */
     CompletableFuture<Void> prepare(RoutingTable next) {
-        newest = next.topology();
+        newest = next;
         Set<NodeProtocol> inUse = new LinkedHashSet<>(List.of(protocol));
         allShared().forEach(connection -> inUse.add(connection.protocol()));
         List<CompletableFuture<Void>> steps = new ArrayList<>();
@@ -99,7 +98,7 @@ public final class FleetLoop {
     void catchUp() {
         RoutingTable now = state.table();
         if (now != table) {
-            boolean newTopology = now.topology().epoch() != table.topology().epoch();
+            boolean newTopology = now.version() != table.version();
             table = now;
             if (newTopology) {
                 updateConnections();
@@ -110,9 +109,9 @@ public final class FleetLoop {
 
     private void updateConnections() {
         List<NodeConnection> before = allShared();
-        shared.keySet().removeIf(endpoint -> !endpoint.isIn(table.topology()) && !endpoint.isIn(newest));
+        shared.keySet().removeIf(endpoint -> !endpoint.isIn(table.topology()) && !endpoint.isIn(newest.topology()));
         sharedByNode.clear();
-        dialer.meters().keep(Stream.of(table.topology(), newest).flatMap(topology -> topology.nodes().stream()).map(Node::id).collect(Collectors.toSet()));
+        dialer.meters().keep(Stream.of(table.topology(), newest.topology()).flatMap(topology -> topology.nodes().stream()).map(Node::id).collect(Collectors.toSet()));
         for (NodeConnection connection : before) {
             if (!shared.containsKey(Endpoint.of(connection.node()))) {
                 connection.close();
@@ -152,9 +151,9 @@ public final class FleetLoop {
 
     /** The version that a node's fence is compared with. A joining node gets that of the topology on its way. */
     private long versionFor(Node node) {
-        Topology present = state.table().topology();
+        RoutingTable present = state.table();
         Endpoint endpoint = Endpoint.of(node);
-        return (!endpoint.isIn(present) && endpoint.isIn(newest) ? newest : present).epoch();
+        return (!endpoint.isIn(present.topology()) && endpoint.isIn(newest.topology()) ? newest : present).version();
     }
 
     /** A new connection for one user, who must close it. It ends when it breaks. */

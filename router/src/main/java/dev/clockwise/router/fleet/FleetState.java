@@ -5,6 +5,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeObserver;
+import dev.clockwise.topology.document.Revision;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,11 +30,11 @@ final class FleetState {
      *
      * @param returning hears, within the change, of a node that is coming back
      */
-    FleetState(Topology topology, FleetOptions options, Consumer<Node> returning) {
+    FleetState(Revision first, FleetOptions options, Consumer<Node> returning) {
         this.options = options;
         this.returning = returning;
-        this.table = RoutingTable.of(Placement.of(topology));
-        topology.nodes().forEach(node -> healths.put(node.id(), health(node)));
+        this.table = RoutingTable.of(first, Placement.of(first.topology()));
+        first.topology().nodes().forEach(node -> healths.put(node.id(), health(node)));
     }
 
     /** The latest table. */
@@ -49,7 +50,7 @@ final class FleetState {
     synchronized void publish(RoutingTable next) {
         Topology before = table.topology();
         Topology now = next.topology();
- if (now.epoch() <= before.epoch()) { return; }
+ if (next.version() <= table.version()) { return; }
         healths.keySet().removeIf(id -> now.node(id).isEmpty());
         for (Node node : now.nodes()) {
             if (!Endpoint.of(node).isIn(before)) {
@@ -60,7 +61,7 @@ final class FleetState {
         for (Node node : now.nodes()) {
             Objects.requireNonNull(healths.get(node.id())).node(node);
         }
-        options.events().forEach(events -> events.onTopology(now));
+        options.events().forEach(events -> events.onTopology(next.revision()));
     }
 
     /** The table with what is known of its nodes: who stands in matters only where the policy reroutes. */

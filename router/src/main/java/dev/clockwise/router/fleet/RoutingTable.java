@@ -3,6 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Set;
 
@@ -12,6 +13,7 @@ import java.util.Set;
  */
 public final class RoutingTable {
 
+    private final Revision revision;
     private final Topology topology;
     private final Placement placement;
     private final List<Node> active;
@@ -22,8 +24,9 @@ public final class RoutingTable {
 
     private final Set<String> returning;
 
-    private RoutingTable(Placement placement, List<Node> active, Set<String> out, Set<String> returning) {
+    private RoutingTable(Revision revision, Placement placement, List<Node> active, Set<String> out, Set<String> returning) {
         this.topology = placement.topology();
+        this.revision = revision;
         this.placement = placement;
         this.active = active;
         
@@ -32,15 +35,25 @@ public final class RoutingTable {
     }
 
     /** A table in which every node serves the keys that it owns. */
-    static RoutingTable of(Placement placement) {
+    static RoutingTable of(Revision revision, Placement placement) {
         List<Node> active =
                 placement.topology().nodes().stream().filter(Node::isActive).toList();
-        return new RoutingTable(placement, active, Set.of(), Set.of());
+        return new RoutingTable(revision, placement, active, Set.of(), Set.of());
     }
 
     /** This table with others standing in for some nodes, and none for those that are coming back. */
     RoutingTable with(Set<String> nodesOut, Set<String> nodesReturning) {
-        return new RoutingTable(placement, active, Set.copyOf(nodesOut), Set.copyOf(nodesReturning));
+        return new RoutingTable(revision, placement, active, Set.copyOf(nodesOut), Set.copyOf(nodesReturning));
+    }
+
+    /** The document that this table was made from. */
+    public Revision revision() {
+        return revision;
+    }
+
+    /** The version of that document. Tables, fences and names of connections go by it. */
+    public long version() {
+        return revision.version();
     }
 
     /** The topology. */

@@ -25,12 +25,12 @@ import java.util.concurrent.CompletableFuture;
  * SCAN, KEYS and RANDOMKEY. They show only keys that a GET would find. A node may hold others, left from an earlier
  * topology. Used in one event loop.
  *
- * <p>SCAN walks over one node after another. Its cursor has 63 bits: the node's own cursor, the epoch, and the node.
+ * <p>SCAN walks over one node after another. Its cursor has 63 bits: the node's own cursor, the version, and the node.
  */
 final class KeyListing {
 
     private static final int NODE_BITS = 12;
-    private static final int EPOCH_BITS = 9;
+    private static final int VERSION_BITS = 9;
     private static final int CURSOR_BITS = 42;
 
     private final Planner planner;
@@ -48,9 +48,9 @@ final class KeyListing {
         }
         
         int index = (int) (cursor & ((1 << NODE_BITS) - 1));
-        long epoch = (cursor >>> NODE_BITS) & ((1 << EPOCH_BITS) - 1);
-        long here = cursor >>> (NODE_BITS + EPOCH_BITS);
-        if (cursor != 0 && (epoch != epochOf(table) || index >= nodes.size())) {
+        long version = (cursor >>> NODE_BITS) & ((1 << VERSION_BITS) - 1);
+        long here = cursor >>> (NODE_BITS + VERSION_BITS);
+        if (cursor != 0 && (version != versionOf(table) || index >= nodes.size())) {
             pending.error("ERR invalid cursor: the nodes have changed since it was given; begin again with 0");
             return;
         }
@@ -79,13 +79,13 @@ final class KeyListing {
         }
         boolean last = there == 0 && index + 1 == table.active().size();
         long at = there == 0 ? index + 1L : index;
-        long next = last ? 0 : (there << (NODE_BITS + EPOCH_BITS)) | (epochOf(table) << NODE_BITS) | at;
+        long next = last ? 0 : (there << (NODE_BITS + VERSION_BITS)) | (versionOf(table) << NODE_BITS) | at;
         List<ByteBuf> keys = visible(table, table.active().get(index), elements.get(1));
  return client.writing(out -> { out.array(2).blob(Long.toUnsignedString(next)).array(keys.size()); keys.forEach(out::raw); });
     }
 
-    private static long epochOf(RoutingTable table) {
-        return table.topology().epoch() & ((1 << EPOCH_BITS) - 1);
+    private static long versionOf(RoutingTable table) {
+        return table.version() & ((1 << VERSION_BITS) - 1);
     }
 
     void keys(RedisClient client, RoutingTable table, Request request, PendingReply pending) {

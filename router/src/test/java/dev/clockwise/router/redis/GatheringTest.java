@@ -15,9 +15,10 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.file.FileTopologySource;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
@@ -116,7 +117,7 @@ class GatheringTest {
                             Node.of("b").withAddress("redis://127.0.0.1:" + silent.getLocalPort())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
             NodeOptions patient = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
-            try (FileTopologySource source = FileTopologySource.open(file);
+            try (StoreSource source = TopologySource.open(file);
                     RedisRouter router = new RedisRouter(source, loops, FleetOptions.of(patient), FailurePolicy.STAND_IN_LIFE);
                     Socket direct = new Socket(
                             InetAddress.getLoopbackAddress(), node.port())) {

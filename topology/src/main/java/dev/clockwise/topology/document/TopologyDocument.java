@@ -45,6 +45,24 @@ public final class TopologyDocument {
      * @throws DocumentException if it holds no topology
      */
     public static Topology parse(byte[] document, String name) {
+        return parseRevision(document, name).topology();
+    }
+
+    /**
+     * All that a file says: also its version, state and next topology.
+     *
+     * @throws DocumentException if the file cannot be read, or holds no topology
+     */
+    public static Revision readRevision(Path file) {
+        return parseRevision(DocumentFile.read(file), file.toString());
+    }
+
+    /**
+     * All that a document of UTF-8 says: also its version, state and next topology.
+     *
+     * @throws DocumentException if it holds no topology
+     */
+    public static Revision parseRevision(byte[] document, String name) {
         return parseText(DocumentText.decode(document, name), name);
     }
 
@@ -58,10 +76,10 @@ public final class TopologyDocument {
         if (document.length() > MAX_BYTES) {
             throw DocumentText.tooLong(name, document.length());
         }
-        return parseText(document, name);
+        return parseText(document, name).topology();
     }
 
-    private static Topology parseText(String document, String name) {
+    private static Revision parseText(String document, String name) {
         return new TopologyReader(Tokens.of(document, name, DocumentKind.TOPOLOGY)).read();
     }
 
@@ -72,7 +90,12 @@ public final class TopologyDocument {
      *     format does not know, or cannot place its nodes
      */
     public static String write(Topology topology, DocumentFormat format) {
-        return new TopologyWriter(format).write(topology);
+        return write(Revision.of(topology), format);
+    }
+
+    /** The document of a revision. A version that equals the epoch is left out. */
+    public static String write(Revision revision, DocumentFormat format) {
+        return new TopologyWriter(format).write(revision);
     }
 
     /**

@@ -10,12 +10,15 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
 import dev.clockwise.topology.text.Wording;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a whole document, node by node. For one use, by one thread. */
 final class TopologyReader {
@@ -24,7 +27,8 @@ final class TopologyReader {
     static final int VERSION = 1;
 
     private static final String OWNER = "a topology document";
-    static final List<String> FIELDS = List.of("clockwise", "epoch", "placement", "replicas", "nodes");
+    static final List<String> FIELDS = List.of("clockwise", "version", "epoch", "placement", "replicas", "nodes", "state", "next", "deadline");
+    private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "nodes");
 
     private final ValueReader values;
     private final Map<String, Place> seen = new LinkedHashMap<>();
@@ -39,35 +43,80 @@ final class TopologyReader {
     private long epoch = 1;
     private int replicas = 1;
 
+    private @Nullable Long version;
+    private Revision.State state = Revision.State.PLAIN;
+    private Optional<Topology> following = Optional.empty();
+    private Optional<Instant> deadline = Optional.empty();
+
     TopologyReader(Tokens tokens) {
-        this.values = new ValueReader(tokens);
+        this(new ValueReader(tokens));
     }
 
-    Topology read() {
+    private TopologyReader(ValueReader values) {
+        this.values = values;
+    }
+
+    Revision read() {
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {
             throw root.place().error(OWNER + " must not be empty: begin it with clockwise: " + VERSION);
         }
-        Mapping none = new Mapping(Map.of(), root.place());
         if (root.kind() != Token.Kind.MAPPING) {
             throw values.read(root).isNot(OWNER, "a mapping", ": begin it with clockwise: " + VERSION);
         }
+        readFields(root, OWNER, FIELDS, List.of("clockwise", "nodes"));
+        values.requireEnd();
+        Topology topology = topology(root.place());
+        try {
+            return new Revision(version == null ? epoch : version, topology, state, following, deadline);
+        } catch (IllegalArgumentException e) {
+            Place place = seen.getOrDefault("state", seen.getOrDefault("next", root.place()));
+            throw place.error(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Topology readNext() {
+        Token start = values.next();
+        if (start.kind() != Token.Kind.MAPPING) {
+            values.read(start).mapping("next");
+        }
+        readFields(start, "next", NEXT_FIELDS, List.of("epoch", "nodes"));
+        return topology(start.place());
+    }
+
+    private void readFields(Token start, String owner, List<String> known, List<String> required) {
         for (Token name = values.nextName(seen); name != null; name = values.nextName(seen)) {
-            Spelling.requireKnown(name.place(), OWNER, name.text(), FIELDS);
+            Spelling.requireKnown(name.place(), owner, name.text(), known);
             readField(name);
         }
-        for (String required : List.of("clockwise", "nodes")) {
-            if (!seen.containsKey(required)) {
-                none.require(OWNER, required);
+        for (String field : required) {
+            if (!seen.containsKey(field)) {
+                new Mapping(Map.of(), start.place()).require(owner, field);
             }
         }
-        values.requireEnd();
-        return topology(root.place());
+    }
+
+    private static Revision.State state(Value value) {
+        List<Revision.State> states = List.of(Revision.State.values());
+        List<String> words = states.stream().map(Revision.State::word).toList();
+        return states.get(words.indexOf(value.word("state", words)));
+    }
+
+    private static Instant deadline(Value value) {
+        try {
+            return Instant.parse(value instanceof Scalar scalar ? scalar.text() : "");
+        } catch (DateTimeException e) {
+            throw value.isNot("deadline", "a time", ": write it like \"2030-01-31T12:00:00Z\"");
+        }
     }
 
     private void readField(Token name) {
         switch (name.text()) {
             case "clockwise" -> requireVersion(values.read());
+            case "version" -> version = values.read().integer("version", 0, Long.MAX_VALUE);
+            case "state" -> state = state(values.read());
+            case "next" -> following = Optional.of(new TopologyReader(values).readNext());
+            case "deadline" -> deadline = Optional.of(deadline(values.read()));
             case "epoch" -> epoch = values.read().integer("epoch", 0, Long.MAX_VALUE);
             case "placement" -> readPlacement(values.read().mapping("placement"));
             case "replicas" -> replicas = (int) values.read().integer("replicas", 1, Topology.MAX_REPLICAS);

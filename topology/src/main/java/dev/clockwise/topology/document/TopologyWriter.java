@@ -23,11 +23,25 @@ final class TopologyWriter {
         this.format = format;
     }
 
-    String write(Topology topology) {
+    String write(Revision revision) {
+        MappingWriter head = new MappingWriter(format).number("clockwise", TopologyReader.VERSION);
+        if (revision.version() != revision.topology().epoch()) {
+            head.number("version", revision.version());
+        }
+        if (revision.state() != Revision.State.PLAIN) {
+            head.text("state", revision.state().word());
+        }
+        revision.deadline().ifPresent(deadline -> head.plain("deadline", "\"" + deadline + "\""));
+        revision.next().ifPresent(next -> {
+            String text = new TopologyWriter(format).write(new MappingWriter(format), next).stripTrailing();
+            head.plain("next", (format == DocumentFormat.YAML ? "\n" + text : text).replace("\n", "\n  "));
+        });
+        return write(head, revision.topology());
+    }
+
+    private String write(MappingWriter head, Topology topology) {
         requireWritable(topology);
-        MappingWriter head = new MappingWriter(format)
-                .number("clockwise", TopologyReader.VERSION)
-                .number("epoch", topology.epoch())
+        head.number("epoch", topology.epoch())
                 .plain("placement", placement(topology))
                 .number("replicas", topology.replicas());
         boolean empty = topology.nodes().isEmpty();

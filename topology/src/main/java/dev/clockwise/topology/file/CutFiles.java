@@ -2,14 +2,13 @@ package dev.clockwise.topology.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import java.nio.file.Path;
 
 /** Refuses YAML that seems cut off, because the first half of a list is a valid list. Half of JSON is never valid. */
-final class CutFiles {
+public final class CutFiles {
 
     /** A full disk cuts a file at the end of a block. So does a killed writer that has a buffer. */
     private static final int BLOCK = 1024;
@@ -22,22 +21,22 @@ final class CutFiles {
      * @param nodesInUse how many nodes the reader has now; 0 at its start
      * @throws DocumentException if they hold none, or seem cut off
      */
-    static Topology parse(byte[] bytes, Path file, int nodesInUse) {
-        Topology found = TopologyDocument.parse(bytes, file.toString());
+    public static Revision parse(byte[] bytes, String file, int nodesInUse) {
+        Revision found = TopologyDocument.parseRevision(bytes, file);
         boolean atBlock = bytes.length % BLOCK == 0;
-        boolean inLine = bytes[bytes.length - 1] != '\n' && found.nodes().size() < nodesInUse;
+        boolean inLine = bytes[bytes.length - 1] != '\n' && found.topology().nodes().size() < nodesInUse;
         if ((atBlock || inLine) && DocumentFormat.of(new String(bytes, UTF_8)) == DocumentFormat.YAML) {
             String sign = atBlock
                     ? "its " + bytes.length + " bytes end with a block of the disk"
                     : "it has fewer nodes, and its last line has no end";
             throw new DocumentException(
-                    file.toString(), "seems cut off (" + sign + "): write it again; if it is whole, add an empty line");
+                    file, "seems cut off (" + sign + "): write it again; if it is whole, add an empty line");
         }
         return found;
     }
 
     /** The bytes of a whole document, which never seem cut off. */
-    static byte[] bytesOf(String document) {
+    public static byte[] bytesOf(String document) {
         byte[] bytes = document.getBytes(UTF_8);
         return bytes.length % BLOCK == 0 ? (document + "\n").getBytes(UTF_8) : bytes;
     }

@@ -27,17 +27,18 @@ final class FileReplacement {
      * Replaces the content, keeping permissions, and owner and group where possible.
      *
      * @param target the real path: a link would itself be replaced
+     * @param model the file whose rights it gets; if that is missing, only the owner has rights
      * @return the stamp of the new file
      * @throws IOException if the file is unchanged
      * @throws DocumentException if it was replaced, but not for certain
      */
-    static FileStamp replace(Path target, byte[] content) throws IOException {
+    static FileStamp replace(Path target, byte[] content, Path model) throws IOException {
         Path directory = Objects.requireNonNull(target.getParent(), "a real path of a file has a parent");
         removeLeftovers(directory, target);
         Path temporary = Files.createTempFile(directory, prefix(target), SUFFIX);
         try {
             write(temporary, content);
-            FileRights.copy(target, temporary);
+            FileRights.copy(model, temporary);
             FileStamp stamp = FileStamp.of(temporary);
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
             sync(directory, target);

@@ -7,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Who may do what with a file. Stateless, so safe for any thread. */
 public final class FileRights {
@@ -15,7 +16,8 @@ public final class FileRights {
 
     /**
      * Gives {@code to}, which is no link, the permissions of {@code from}, and its owner and group where this process may.
-     * Does nothing where the file system knows no such rights.
+     * Does nothing where the file system knows no such rights, or {@code from} is missing. A folder can be entered
+     * by all who can read {@code from}.
      *
      * @throws IOException if the rights of one cannot be read, or those of the other not be set
      */
@@ -23,7 +25,7 @@ public final class FileRights {
         PosixFileAttributeView source = Files.getFileAttributeView(from, PosixFileAttributeView.class);
         PosixFileAttributeView target =
                 Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        if (source == null || target == null) {
+        if (source == null || target == null || Files.notExists(from)) {
             return;
         }
         PosixFileAttributes wanted = source.readAttributes();
@@ -33,6 +35,8 @@ public final class FileRights {
         } catch (FileSystemException e) {
             // Only the superuser may give a file away; the permissions below matter more.
         }
-        target.setPermissions(wanted.permissions());
+        String rights = PosixFilePermissions.toString(wanted.permissions());
+        target.setPermissions(PosixFilePermissions.fromString(
+                Files.isDirectory(to) ? "rwx" + rights.substring(3).replaceAll("r(.).", "r$1x") : rights));
     }
 }

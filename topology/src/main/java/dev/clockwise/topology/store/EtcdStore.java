@@ -16,7 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * A document under a key of etcd, with its history entries under longer keys. The stamp is the key's {@code mod_revision}.
  * A watch always begins at the present, and the document is read after that. So compaction cannot harm it.
  */
-final class EtcdStore extends EnsembleStore {
+public final class EtcdStore extends EnsembleStore {
 
     private static final int USUAL_PORT = 2379;
 
@@ -31,7 +31,7 @@ final class EtcdStore extends EnsembleStore {
         gateway = new EtcdGateway(address);
     }
 
-    static Store open(String name) {
+    public static Store open(String name) {
         return new EtcdStore(StoreAddress.parse(name, USUAL_PORT));
     }
 

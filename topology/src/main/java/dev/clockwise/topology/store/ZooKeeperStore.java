@@ -28,7 +28,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  *
  * <p>Curator keeps a session alive. No other class knows Curator, so it is loaded only where {@code zk://} is named.
  */
-final class ZooKeeperStore extends EnsembleStore {
+public final class ZooKeeperStore extends EnsembleStore {
 
     private static final int USUAL_PORT = 2181;
 
@@ -64,7 +64,7 @@ final class ZooKeeperStore extends EnsembleStore {
         curator.start();
     }
 
-    static Store open(String name) {
+    public static Store open(String name) {
         return new ZooKeeperStore(StoreAddress.parse(name, USUAL_PORT));
     }
 

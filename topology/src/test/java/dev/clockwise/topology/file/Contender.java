@@ -1,8 +1,9 @@
 package dev.clockwise.topology.file;
 
 import dev.clockwise.Node;
-import dev.clockwise.Topology;
-import dev.clockwise.topology.EpochConflictException;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.VersionConflictException;
+import dev.clockwise.topology.document.Revision;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,25 +20,24 @@ final class Contender {
     /** Arguments: the file, the prefix of the nodes' ids, how many to add. */
     public static void main(String[] args) {
         int count = Integer.parseInt(args[2]);
-        try (FileTopologySource source = FileTopologySource.builder(Path.of(args[0]))
-                .interval(Duration.ofMillis(10))
+        try (StoreSource source = StoreSource.builder(new FileStore(Path.of(args[0]), Duration.ofMillis(10), null))
                 .open()) {
             for (int i = 0; i < count; i++) {
-                System.out.println(add(source, Node.of(args[1] + i)).epoch());
+                System.out.println(add(source, Node.of(args[1] + i)).version());
             }
         }
     }
 
     /** Adds a node, deciding anew as often as others come first. */
-    static Topology add(FileTopologySource source, Node node) {
+    static Revision add(StoreSource source, Node node) {
         while (true) {
-            Topology current = source.current();
+            Revision current = source.current();
             try {
-                return source.propose(current.epoch(), current.plus(node))
+                return source.propose(current.version(), current.then(current.topology().plus(node)), "add")
                         .toCompletableFuture()
                         .join();
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof EpochConflictException)) {
+                if (!(e.getCause() instanceof VersionConflictException)) {
                     throw e;
                 }
             }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.BufferedReader;
@@ -70,14 +72,14 @@ class FileContentionTest {
                 }
                 process.destroyForcibly().waitFor();
             }
-            try (FileTopologySource source = FileTopologySource.open(file)) {
-                long before = source.current().epoch();
-                assertThat(Contender.add(source, Node.of("after-" + prefix)).epoch())
+            try (StoreSource source = TopologySource.open(file)) {
+                long before = source.current().topology().epoch();
+                assertThat(Contender.add(source, Node.of("after-" + prefix)).version())
                         .isEqualTo(before + 1);
             }
             try (Stream<Path> files = Files.list(directory)) {
                 assertThat(files.map(path -> path.getFileName().toString()))
-                        .containsExactlyInAnyOrder("topology.yaml", ".topology.yaml.lock");
+                        .containsExactlyInAnyOrder("topology.yaml", ".topology.yaml.lock", ".topology.yaml.history");
             }
         }
     }
@@ -86,12 +88,12 @@ class FileContentionTest {
     void sourcesAndThreadsOfOneProcessLoseNoChangeAndReadersSeeWholeFiles() {
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readWhile(done));
-        try (FileTopologySource first = FileTopologySource.open(file);
-                FileTopologySource second = FileTopologySource.open(file)) {
+        try (StoreSource first = TopologySource.open(file);
+                StoreSource second = TopologySource.open(file)) {
             CompletableFuture.allOf(IntStream.range(0, 4)
                             .mapToObj(thread -> CompletableFuture.runAsync(
                                     () -> {
-                                        FileTopologySource source = thread % 2 == 0 ? first : second;
+                                        StoreSource source = thread % 2 == 0 ? first : second;
                                         for (int i = 0; i < 15; i++) {
                                             Contender.add(source, Node.of("t" + thread + "-" + i));
                                         }

@@ -1,6 +1,7 @@
 package dev.clockwise.topology.file;
 
 import dev.clockwise.topology.SteppedScheduler;
+import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.TopologySourceContract;
 import java.nio.file.Files;
@@ -29,8 +30,7 @@ class FileTopologySourceContractTest extends TopologySourceContract {
 
     @Override
     protected TopologySource open() {
-        return FileTopologySource.builder(file())
-                .interval(INTERVAL)
+        return StoreSource.builder(new FileStore(file(), INTERVAL, scheduler))
                 .scheduler(scheduler)
                 .open();
     }

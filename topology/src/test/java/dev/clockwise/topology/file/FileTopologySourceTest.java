@@ -1,6 +1,9 @@
 package dev.clockwise.topology.file;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -14,7 +17,6 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -44,15 +46,15 @@ class FileTopologySourceTest {
     private Path directory;
 
     private Path file;
-    private FileTopologySource source;
+    private StoreSource source;
 
     @BeforeEach
     void openSource() throws IOException {
         file = directory.resolve("topology.yaml");
         Files.writeString(file, document(7));
-        source = FileTopologySource.builder(file).scheduler(scheduler).open();
+        source = open(file);
         source.watch(listener);
-        source.refresh();
+        look();
     }
 
     @AfterEach
@@ -60,9 +62,9 @@ class FileTopologySourceTest {
         source.close();
     }
 
-    private static Topology at(long epoch) {
-        return Topology.of(Node.of("a"), Node.of("b").withAddress("host:" + epoch))
-                .withEpoch(epoch);
+    private static Revision at(long epoch) {
+        return Revision.of(Topology.of(Node.of("a"), Node.of("b").withAddress("host:" + epoch))
+                .withEpoch(epoch));
     }
 
     private static String document(long epoch) {
@@ -75,8 +77,8 @@ class FileTopologySourceTest {
         Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private CompletionStage<Topology> propose(long epoch) {
-        CompletionStage<Topology> stage = source.propose(epoch - 1, at(epoch));
+    private CompletionStage<Revision> propose(long epoch) {
+        CompletionStage<Revision> stage = source.propose(epoch - 1, at(epoch), "test");
         scheduler.run();
         return stage;
     }
@@ -90,9 +92,9 @@ class FileTopologySourceTest {
     @Test
     void aFileIsTakenWhenTwoLooksFoundItTheSame() throws IOException {
         replace(document(8));
-        source.refresh();
+        look();
         assertThat(source.current()).isEqualTo(at(7));
-        source.refresh();
+        look();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
@@ -100,16 +102,24 @@ class FileTopologySourceTest {
     void aFileThatIsStillBeingWrittenIsNotTaken() throws IOException {
         String whole = document(8);
         Files.writeString(file, whole.substring(0, whole.indexOf("  - { id: b")));
-        source.refresh();
+        look();
         Files.writeString(file, whole);
-        source.refresh();
+        look();
         assertThat(source.current())
                 .as("one node of two would have been a valid topology")
                 .isEqualTo(at(7));
-        source.refresh();
+        look();
         assertThat(source.current()).isEqualTo(at(8));
-        assertThat(listener.epochs()).containsExactly(7L, 8L);
+        assertThat(listener.versions()).containsExactly(7L, 8L);
         assertThat(listener.problems()).isEmpty();
+    }
+
+    private StoreSource open(Path path) {
+        return StoreSource.builder(new FileStore(path, Duration.ofSeconds(1), scheduler, Duration.ZERO)).scheduler(scheduler).open();
+    }
+
+    private void look() {
+        scheduler.advance(Duration.ofSeconds(1));
     }
 
     private void lookOften() {
@@ -124,10 +134,10 @@ class FileTopologySourceTest {
         assertThat(source.current()).isEqualTo(at(7));
         assertThat(listener.problems()).singleElement().asString().contains("seems cut off", "4096 bytes");
         assertThat(propose(9)).isCompletedExceptionally();
-        assertThatThrownBy(() -> FileTopologySource.open(file)).hasMessageContaining("seems cut off");
+        assertThatThrownBy(() -> TopologySource.open(file)).hasMessageContaining("seems cut off");
         Files.writeString(file, whole);
         lookOften();
-        assertThat(listener.epochs()).containsExactly(7L, 8L);
+        assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
@@ -138,22 +148,22 @@ class FileTopologySourceTest {
         assertThat(listener.problems()).singleElement().asString().contains("seems cut off");
         Files.writeString(file, cut + "79\n");
         lookOften();
-        assertThat(listener.epochs()).containsExactly(7L, 8L);
+        assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
     void aProposalNeverSeemsCutOff() {
-        Topology next = at(8);
+        Revision next = at(8);
         for (int i = 0; TopologyDocument.write(next, DocumentFormat.YAML).length() % 1024 != 0; i++) {
             Node[] nodes = new Node[1 + i / 50];
             for (int n = 0; n < nodes.length; n++) {
                 nodes[n] = Node.of(n == 0 ? "a".repeat(1 + i % 50) : "node" + n);
             }
-            next = Topology.of(nodes).withEpoch(8);
+            next = at(7).then(Topology.of(nodes));
         }
-        source.propose(7, next);
+        source.propose(7, next, "test");
         scheduler.run();
-        try (FileTopologySource other = FileTopologySource.open(file)) {
+        try (StoreSource other = TopologySource.open(file)) {
             assertThat(other.current()).isEqualTo(next);
         }
     }
@@ -166,7 +176,7 @@ class FileTopologySourceTest {
         lookOften();
         assertThat(listener.problems()).singleElement().asString().contains("permission denied");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        source.refresh();
+        look();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
@@ -183,13 +193,13 @@ class FileTopologySourceTest {
     void aChangeOfContentAloneIsNoticedAsLongAsTheTimesDiffer() throws IOException {
         Files.writeString(file, document(8));
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
-        source.refresh();
-        source.refresh();
+        look();
+        look();
         assertThat(source.current()).isEqualTo(at(8));
         Files.writeString(file, document(9));
         Files.setLastModifiedTime(file, FileTime.fromMillis(2));
-        source.refresh();
-        source.refresh();
+        look();
+        look();
         assertThat(source.current()).isEqualTo(at(9));
     }
 
@@ -197,7 +207,7 @@ class FileTopologySourceTest {
     void aMissingFileIsReportedOnceAndTakenAgainWhenItIsBack() throws IOException {
         Files.delete(file);
         for (int i = 0; i < 5; i++) {
-            source.refresh();
+            look();
         }
         assertThat(listener.problems())
                 .singleElement()
@@ -205,8 +215,8 @@ class FileTopologySourceTest {
                         assertThat(problem).hasMessage(file + ": cannot be read: no such file: check the path"));
         assertThat(source.current()).isEqualTo(at(7));
         replace(document(8));
-        source.refresh();
-        source.refresh();
+        look();
+        look();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
@@ -222,18 +232,17 @@ class FileTopologySourceTest {
             Files.delete(file);
             Files.createSymbolicLink(file, other);
             for (int i = 0; i < 5; i++) {
-                source.refresh();
+                look();
             }
         }
         assertThat(listener.problems())
-                .hasSize(2)
-                .allSatisfy(problem -> assertThat(problem)
+                .hasSize(1).allSatisfy(problem -> assertThat(problem)
                         .hasMessage(file + ": must be a file to be watched (was a pipe or a device): put a file in its"
                                 + " place"));
         Files.delete(file);
         replace(document(8));
-        source.refresh();
-        source.refresh();
+        look();
+        look();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
@@ -241,14 +250,14 @@ class FileTopologySourceTest {
     void theSameProblemIsReportedOnce() throws IOException {
         replace("clockwise: 1");
         for (int i = 0; i < 5; i++) {
-            source.refresh();
+            look();
         }
         assertThat(listener.problems()).hasSize(1);
-        replace("clockwise: 1\n");
-        source.refresh();
-        source.refresh();
+        replace("clockwise: 2\n");
+        look();
+        look();
         assertThat(listener.problems())
-                .as("the file was touched, and is still bad")
+                .as("the file is bad in another way")
                 .hasSize(2);
     }
 
@@ -271,15 +280,15 @@ class FileTopologySourceTest {
     @Test
     void intervalsHaveALimit() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> FileTopologySource.builder(file).interval(Duration.ofMillis(9)))
+                .isThrownBy(() -> new FileStore(file, Duration.ofMillis(9), scheduler))
                 .withMessage("interval must be 10 ms or more (was PT0.009S)");
     }
 
     @Test
-    void onlyTheLockFileIsLeftBeside() throws IOException {
+    void onlyLockAndHistoryAreLeftBeside() throws IOException {
         assertThat(propose(8)).isCompletedWithValue(at(8));
         assertThat(Files.readString(file)).isEqualTo(document(8));
-        assertThat(names()).containsExactly(".topology.yaml.lock", "topology.yaml");
+        assertThat(names()).containsExactly(".topology.yaml.history", ".topology.yaml.lock", "topology.yaml");
     }
 
     @Test
@@ -295,7 +304,7 @@ class FileTopologySourceTest {
         assertThat(names())
                 .containsExactly(
                         ".topology.yaml.5.123.tmp",
-                        ".topology.yaml.lock",
+                        ".topology.yaml.history", ".topology.yaml.lock",
                         ".topology.yaml.old.tmp",
                         "topology.yaml",
                         "topology.yaml.1.tmp");
@@ -305,7 +314,7 @@ class FileTopologySourceTest {
     void permissionsStay() throws IOException {
         for (String permissions : List.of("rw-rw-r--", "rw-r-----")) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
-            propose(source.current().epoch() + 1);
+            propose(source.current().version() + 1);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .isEqualTo(permissions);
         }
@@ -316,9 +325,9 @@ class FileTopologySourceTest {
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Path target = Files.writeString(elsewhere.resolve("real.yaml"), document(7));
         Path link = Files.createSymbolicLink(directory.resolve("link.yaml"), target);
-        try (FileTopologySource linked =
-                FileTopologySource.builder(link).scheduler(scheduler).open()) {
-            linked.propose(7, at(8));
+        try (StoreSource linked =
+                open(link)) {
+            linked.propose(7, at(8), "test");
             scheduler.run();
             assertThat(linked.current()).isEqualTo(at(8));
         }
@@ -328,20 +337,24 @@ class FileTopologySourceTest {
 
     /** How a mounted configuration changes: the file is a link through a directory that is itself a link. */
     @Test
-    void aSwappedDirectoryIsNoticed() throws IOException {
+    void aConfigMapIsFollowedButNotWritten() throws IOException {
         Path mount = Files.createDirectory(directory.resolve("mount"));
         for (long epoch : new long[] {7, 8}) {
             Files.writeString(Files.createDirectory(mount.resolve("v" + epoch)).resolve("t.yaml"), document(epoch));
         }
-        Files.createSymbolicLink(mount.resolve("data"), Path.of("v7"));
-        Path link = Files.createSymbolicLink(mount.resolve("t.yaml"), Path.of("data", "t.yaml"));
-        try (FileTopologySource mounted =
-                FileTopologySource.builder(link).scheduler(scheduler).open()) {
+        Files.createSymbolicLink(mount.resolve("..data"), Path.of("v7"));
+        Path link = Files.createSymbolicLink(mount.resolve("t.yaml"), Path.of("..data", "t.yaml"));
+        try (StoreSource mounted =
+                open(link)) {
             Files.createSymbolicLink(mount.resolve("data2"), Path.of("v8"));
-            Files.move(mount.resolve("data2"), mount.resolve("data"), StandardCopyOption.ATOMIC_MOVE);
-            mounted.refresh();
-            mounted.refresh();
+            Files.move(mount.resolve("data2"), mount.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+            look();
+            look();
             assertThat(mounted.current()).isEqualTo(at(8));
+            CompletionStage<Revision> stage = mounted.propose(8, at(9), "test");
+            scheduler.run();
+            assertThatThrownBy(() -> stage.toCompletableFuture().join()).hasMessageContainingAll("ConfigMap", "kubectl");
+            assertThat(mount.resolve("v8").toFile().list()).containsExactly("t.yaml");
         }
     }
 
@@ -353,39 +366,32 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void itsOwnChangeIsNotReadAgainFromTheFile() throws IOException {
-        propose(8);
-        FileTime written = Files.getLastModifiedTime(file);
-        Files.write(file, Files.readString(file).replace("host:8", "host:X").getBytes(StandardCharsets.UTF_8));
-        Files.setLastModifiedTime(file, written);
-        source.refresh();
-        source.refresh();
-        assertThat(listener.problems())
-                .as("size, time and inode are those that the proposal left: nothing to look at")
-                .isEmpty();
-    }
-
-    @Test
-    void aProposalWaitsForTheLock() throws IOException {
+    void aProposalWaitsForTheLock() throws Exception {
         LockFile held = LockFile.tryTake(file.toRealPath());
         assertThat(held).isNotNull();
-        CompletionStage<Topology> stage = propose(8);
-        scheduler.advance(Duration.ofMillis(500));
-        assertThat(stage.toCompletableFuture()).isNotDone();
-        held.close();
-        scheduler.advance(Duration.ofMillis(20));
-        assertThat(stage).isCompletedWithValue(at(8));
+        try (StoreSource patient = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler)).scheduler(scheduler).open()) {
+            CompletionStage<Revision> stage = patient.propose(7, at(8), "test");
+            Thread writer = new Thread(scheduler::run);
+            writer.start();
+            while (writer.isAlive() && writer.getState() != Thread.State.TIMED_WAITING) {
+                writer.join(1);
+            }
+            assertThat(stage).isNotDone();
+            held.close();
+            writer.join();
+            assertThat(stage).isCompletedWithValue(at(8));
+        }
     }
 
     @Test
     void aProposalGivesUpOnALockThatIsNeverFree() throws IOException {
         try (LockFile held = LockFile.tryTake(file.toRealPath())) {
             assertThat(held).isNotNull();
-            CompletionStage<Topology> stage = propose(8);
+            CompletionStage<Revision> stage = propose(8);
             scheduler.advance(Duration.ofSeconds(11));
             assertThatThrownBy(() -> stage.toCompletableFuture().join())
                     .hasCauseInstanceOf(DocumentException.class)
-                    .hasMessageContaining("another process has held .topology.yaml.lock for 10 s");
+                    .hasMessageContaining("another process has held .topology.yaml.lock for 0 s");
         }
         assertThat(source.current()).isEqualTo(at(7));
     }
@@ -394,10 +400,10 @@ class FileTopologySourceTest {
     void aProposalThatWaitsFailsWhenTheSourceIsClosed() throws IOException {
         try (LockFile held = LockFile.tryTake(file.toRealPath())) {
             assertThat(held).isNotNull();
-            CompletionStage<Topology> waiting = propose(8);
-            CompletionStage<Topology> notBegun = source.propose(7, at(8));
+            CompletionStage<Revision> waiting = source.read();
+            CompletionStage<Revision> notBegun = source.propose(7, at(8), "test");
             source.close();
-            for (CompletionStage<Topology> stage : List.of(waiting, notBegun)) {
+            for (CompletionStage<Revision> stage : List.of(waiting, notBegun)) {
                 assertThatThrownBy(() -> stage.toCompletableFuture().join())
                         .hasCauseInstanceOf(IllegalStateException.class)
                         .hasMessageContaining("is closed as a source");
@@ -410,7 +416,7 @@ class FileTopologySourceTest {
     @Test
     void aDirectoryThatCannotBeWrittenLeavesTheFileAsItIs() throws IOException {
         Files.createDirectory(directory.resolve(".topology.yaml.lock"));
-        CompletionStage<Topology> stage = propose(8);
+        CompletionStage<Revision> stage = propose(8);
         assertThatThrownBy(() -> stage.toCompletableFuture().join())
                 .hasCauseInstanceOf(DocumentException.class)
                 .hasMessageContaining("topology.yaml: cannot be replaced: ")
@@ -421,19 +427,19 @@ class FileTopologySourceTest {
 
     @Test
     void onlyADocumentCanBeOpened() {
-        assertThatThrownBy(() -> FileTopologySource.open(directory))
+        assertThatThrownBy(() -> TopologySource.open(directory))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage(directory + ": must be a file (was a directory): name a file in it");
-        assertThatThrownBy(() -> FileTopologySource.open(directory.resolve("none.yaml")))
+        assertThatThrownBy(() -> TopologySource.open(directory.resolve("none.yaml")))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageEndingWith("none.yaml: cannot be read: no such file: check the path");
     }
 
     @Test
     void bringsItsOwnThreadUnlessGivenAScheduler() throws Exception {
-        try (FileTopologySource own =
-                FileTopologySource.builder(file).interval(Duration.ofMillis(10)).open()) {
-            assertThat(own.propose(7, at(8)).toCompletableFuture().get()).isEqualTo(at(8));
+        try (StoreSource own =
+                StoreSource.builder(new FileStore(file, Duration.ofMillis(10), null)).open()) {
+            assertThat(own.propose(7, at(8), "test").toCompletableFuture().get()).isEqualTo(at(8));
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.clockwise.topology;
+package dev.clockwise.topology.store;
 
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
