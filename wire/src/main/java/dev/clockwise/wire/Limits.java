@@ -23,11 +23,6 @@ public record Limits(int frameBytes, int arguments, int lineBytes) {
         require("lineBytes", lineBytes);
     }
 
-    /** The same. The depth is ignored: a request has none, and a reply may have any. */
-    public Limits(int frameBytes, int arguments, int unusedDepth, int lineBytes) {
-        this(frameBytes, arguments, lineBytes);
-    }
-
     private static void require(String name, int value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " must be 1 or more (was " + value + ")");

@@ -12,6 +12,7 @@ public abstract class Call {
 
     private final ByteBuf frame;
     private final boolean repeatable;
+    private boolean marked;
     private boolean sent;
     /** Whether the frame is still this call's own. */
     private boolean kept = true;
@@ -37,6 +38,16 @@ public abstract class Call {
     public final Call countedAs(CommandKind kindOfCommand) {
         kind = kindOfCommand;
         return this;
+    }
+
+    /** This, with an {@linkplain NodeProtocol.Replies#mark end mark} if its reply can look like several replies. */
+    public final Call markedIf(boolean needed) {
+        marked = needed;
+        return this;
+    }
+
+    final boolean isMarked() {
+        return marked;
     }
 
     /** It is to be sent from this moment on, in nanoseconds, and counts by a meter. */

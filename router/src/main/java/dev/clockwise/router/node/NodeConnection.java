@@ -222,7 +222,7 @@ public final class NodeConnection {
             call.fail(notSent());
         } else if (state == State.READY && link != null) {
             calls.sent(call);
-            link.write(call.bytes());
+            link.send(call);
         } else if (calls.waiting() >= options.waiting()) {
             call.fail(errors.overloaded(calls.waiting()));
         } else {
@@ -260,7 +260,7 @@ public final class NodeConnection {
             for (Call call : protocol.greet( new Greeted(opened, over))) {
                 call.deadline(deadline);
                 calls.sent(call);
-                opened.write(call.bytes());
+                opened.send(call);
             }
             calls.watchAnew();
         }
@@ -361,7 +361,7 @@ public void identified(ConnectionId known) {
                 call.fail(notSent());
             } else {
                 calls.sent(call);
-                opened.write(call.bytes());
+                opened.send(call);
             }
         }
         calls.watch();

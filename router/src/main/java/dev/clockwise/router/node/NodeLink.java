@@ -55,6 +55,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
     private boolean over;
     private long readAt;
+    private long calls;
 
     NodeLink(Listener listener, LoopFlush flush, NodeProtocol protocol, Limits limits, Ticker clock) {
         this.listener = listener;
@@ -65,8 +66,17 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.readAt = clock.nanoTime();
     }
 
+    /** Writes a call, and its end mark if it needs one. */
+    void send(Call call) {
+        calls++;
+        write(call.bytes());
+        if (call.isMarked()) {
+            write(reader.mark(calls));
+        }
+    }
+
     /** Writes bytes, which this owns from now on. */
-    void write(ByteBuf bytes) {
+    private void write(ByteBuf bytes) {
         if (outgoing == null || over) {
             bytes.release();
         } else {

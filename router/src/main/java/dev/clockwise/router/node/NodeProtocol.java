@@ -11,6 +11,9 @@ public interface NodeProtocol {
 
     /** Cuts the bytes of one channel into replies. */
     interface Replies {
+        /** Bytes to send behind the call of this number, counted from 1. Their reply shows where its reply ends, and is dropped. */
+        ByteBuf mark(long call);
+
         /** The next whole reply, which the caller owns; null if it has not arrived yet. */
         @Nullable ByteBuf next(ByteBuf bytes);
 

@@ -46,10 +46,16 @@ public enum RedisProtocol implements NodeProtocol {
     @Override
     public Replies replies(Limits limits) {
         ReplyReader reader = new ReplyReader(limits);
+        EndMarks marks = new EndMarks(reader);
         return new Replies() {
             @Override
+            public ByteBuf mark(long call) {
+                return marks.mark(call);
+            }
+
+            @Override
             public @Nullable ByteBuf next(ByteBuf bytes) {
-                return reader.read(bytes);
+                return marks.next(bytes);
             }
 
             @Override

@@ -94,7 +94,7 @@ public final class RedisCommands {
             if (owner != null) {
                 // The common case needs no plan: the call takes the request's own frame.
                 Call call = new RelayedCall(pending, request.frame(), spec.kind() == CommandKind.READ);
-                client.send(client.to(owner), call.countedAs(spec.kind()));
+                client.send(client.to(owner), call.countedAs(spec.kind()).markedIf(spec.isScript()));
             } else {
                 dispatch(client, table, spec, request, pending);
             }
@@ -172,7 +172,7 @@ public final class RedisCommands {
             Plan.Part part = plan.parts().get(i);
             Call call = joined == null ? new RelayedCall(pending, part.frame(), read) : joined.call(i, part.frame(), read);
             NodeConnection connection = client.to(part.node());
-            client.send(connection, call.countedAs(spec.kind()));
+            client.send(connection, call.countedAs(spec.kind()).markedIf(spec.isScript()));
             part.followUps().forEach(followUp -> followUp.accept(connection));
         }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestBuffer {
 
     /** What a client may send that has not logged in, as in Redis: 16 KiB, and 10 arguments. */
-    private static final Limits STRANGER = new Limits(16 << 10, 10, 1, 16 << 10);
+    private static final Limits STRANGER = new Limits(16 << 10, 10, 16 << 10);
 
     private final boolean loginRequired;
     private final Limits limits;

@@ -59,6 +59,9 @@ final class Transaction {
 /** HELLO has changed the protocol of the connection, so nobody else can use it. */
 private boolean switched;
 
+    /** A script was queued. Its error can hold line ends, and then more bytes follow the reply to EXEC. */
+    private boolean scripted;
+
     /** A command was refused, so EXEC will be refused too. */
     private boolean spoiled;
 
@@ -140,6 +143,7 @@ private boolean switched;
             throw new RefusedException(lost);
         }
         requireAllowed(spec, request);
+        scripted |= spec.isScript();
         NodeConnection to = moved ? null : pin(table, spec, request);
         if (to != null) {
             forward(to, spec.kind(), request, pending, false);
@@ -236,6 +240,7 @@ private boolean switched;
         watching = false;
         spoiled = false;
         moved = false; switched = false;
+        scripted = false;
         lost = "";
         early.clear();
         keys = new ArrayList<>();
@@ -281,11 +286,12 @@ private boolean switched;
 
     private void forward(NodeConnection to, CommandKind kind, Request request, PendingReply pending, boolean last) {
         boolean reusable = !switched;
+        boolean withScript = scripted;
         Call call = new RelayedCall(pending, request.frame().retainedDuplicate(), false) {
             @Override
             protected void answered(ByteBuf reply) {
                 if (last) {
-                    giveBack(to, reusable, reply);
+                    giveBack(to, reusable && !(withScript && mayHoldError(reply)), reply);
                 }
                 super.answered(reply);
             }
@@ -297,6 +303,10 @@ private boolean switched;
             }
         };
         client.send(to, call.countedAs(kind));
+    }
+
+    private static boolean mayHoldError(ByteBuf reply) {
+        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(Ask.bytes("\r\n-")), reply.slice()) >= 0;
     }
 
     /** The node did not get a command. Those behind it must not be done without it. */

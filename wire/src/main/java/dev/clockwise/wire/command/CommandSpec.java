@@ -2,6 +2,7 @@ package dev.clockwise.wire.command;
 
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ public final class CommandSpec {
     /** What {@link #keys} answers where keys cannot be known. */
     public static final int REFUSED = -1;
 
+    private static final Pattern SCRIPTS = Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
     private static final String CONFLICT = "' say differently";
 
     private final ServerCommand facts;
@@ -28,10 +30,12 @@ public final class CommandSpec {
     private final int step;
     private final int firstChannel;
     private final boolean oneChannel;
+    private final boolean script;
 
     CommandSpec(ServerCommand facts, Handling handling) {
         this.facts = facts;
         this.handling = handling;
+        this.script = SCRIPTS.matcher(facts.name()).matches();
         this.rule = KeyRule.of(facts.name());
         this.keyCount = KeyCount.of(facts.name());
         this.keySpecs =
@@ -98,6 +102,11 @@ public final class CommandSpec {
         return handling.treatment() == Treatment.KEYED && rule.blocks(request)
                 ? Treatment.BLOCKING
                 : handling.treatment();
+    }
+
+    /** Whether it loads or runs a script or a function. */
+    public boolean isScript() {
+        return script;
     }
 
     /** How the replies become one, where several nodes give one. */
