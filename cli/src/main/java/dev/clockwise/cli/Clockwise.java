@@ -9,6 +9,7 @@ import dev.clockwise.cli.dialects.DialectsCommand;
 import dev.clockwise.cli.diff.DiffCommand;
 import dev.clockwise.cli.explain.ExplainCommand;
 import dev.clockwise.cli.imports.ImportCommand;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.owner.OwnerCommand;
 import dev.clockwise.cli.password.PasswordCommand;
 import dev.clockwise.cli.plan.PlanCommand;
@@ -17,12 +18,14 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Version;
+import dev.clockwise.cli.topology.TopologyCommand;
 import dev.clockwise.cli.up.UpCommand;
 import dev.clockwise.topology.document.DocumentException;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The {@code clockwise} command: which node owns a key, and what moves when the nodes change. */
@@ -65,14 +69,14 @@ public final class Clockwise implements Runnable {
     /** Runs the command against {@code terminal} and gives its exit code. */
     static int run(Terminal terminal, String... arguments) {
         StringWriter help = new StringWriter(); // picocli has no handler for help that cannot be printed
-        CommandLine command = commandLine(terminal, new PrintWriter(help), arguments.length == 0 ? "" : arguments[0]);
+        CommandLine command = commandLine(terminal, new PrintWriter(help), arguments);
         int code;
         try {
             code = command.execute(arguments);
             terminal.out().print(help.toString());
             terminal.out().flush();
         } catch (Output.ReaderGone | Fault e) {
-            code = fault(terminal, command, e);
+            code = fault(terminal, command, e, arguments);
         } catch (OutOfMemoryError e) {
             terminal.tell("clockwise: not enough memory (was limited to "
                     + (Runtime.getRuntime().maxMemory() >> 20)
@@ -92,6 +96,7 @@ public final class Clockwise implements Runnable {
                 new ExplainCommand(terminal),
                 new BalanceCommand(terminal),
                 new PlanCommand(terminal),
+                new TopologyCommand(),
                 new AuditCommand(terminal),
                 new CompareCommand(terminal),
                 new CheckCommand(terminal),
@@ -110,27 +115,55 @@ public final class Clockwise implements Runnable {
     }
 
     /** The command with its verbs. */
-    private static CommandLine commandLine(Terminal terminal, PrintWriter help, String verb) {
+    private static CommandLine commandLine(Terminal terminal, PrintWriter help, String[] arguments) {
         CommandLine root = new CommandLine(new Clockwise());
-        verbs(terminal, verb).forEach(root::addSubcommand);
+        for (Object verb : verbs(terminal, arguments.length == 0 ? "" : arguments[0])) {
+            CommandLine line = new CommandLine(verb);
+            root.addSubcommand(line);
+            if (verb instanceof TopologyCommand topology) {
+                topology.verbs(terminal).forEach(line::addSubcommand);
+            }
+        }
+        root.registerConverter(TopologyName.class, TopologyName::new);
+        root.registerConverter(Path.class, Clockwise::file);
         root.setOut(help);
         root.setErr(new PrintWriter(terminal.error(), true, StandardCharsets.UTF_8));
         root.setExpandAtFiles(false); // a key may start with @
         HelpText.layOut(root, terminal.columns());
         root.setColorScheme(CommandLine.Help.defaultColorScheme(
                 terminal.screen() ? CommandLine.Help.Ansi.AUTO : CommandLine.Help.Ansi.OFF));
-        root.setParameterExceptionHandler((fault, given) -> fault(terminal, fault.getCommandLine(), fault));
+        root.setParameterExceptionHandler((fault, given) -> fault(terminal, fault.getCommandLine(), fault, arguments));
         root.setExecutionExceptionHandler((thrown, command, given) -> {
             if (thrown instanceof RuntimeException fault) {
-                return fault(terminal, command, fault);
+                return fault(terminal, command, fault, arguments);
             }
             throw thrown;
         });
         return root;
     }
 
+    private static Path file(String name) {
+        Path file = new TopologyName(name).file();
+        if (file == null) {
+            throw new TypeConversionException("it must be a file (was " + name + "): clockwise topology apply brings a file into a store");
+        }
+        return file;
+    }
+
+    /** Errors repeat an argument that stands in the wrong place, even one with a password. */
+    private static String withoutSecrets(String message, String[] arguments) {
+        String text = message;
+        for (String argument : arguments) {
+            if (argument.contains("://")) {
+                String address = argument.substring(argument.indexOf("://"));
+                text = text.replace(address, TopologyName.withoutSecrets(address));
+            }
+        }
+        return text;
+    }
+
     /** Tells a fault in one line. What is not the user's doing is a defect of ours, and shows where. */
-    private static int fault(Terminal terminal, CommandLine command, RuntimeException thrown) {
+    private static int fault(Terminal terminal, CommandLine command, RuntimeException thrown, String[] arguments) {
         if (thrown instanceof Output.ReaderGone) {
             return Exit.FINE;
         }
@@ -142,7 +175,7 @@ public final class Clockwise implements Runnable {
             throw thrown;
         }
         String verb = command.getCommandSpec().qualifiedName();
-        String line = String.valueOf(thrown.getMessage()).replaceAll("\\R", " ");
+        String line = withoutSecrets(String.valueOf(thrown.getMessage()), arguments).replaceAll("\\R", " ");
         String help = thrown instanceof ParameterException ? suggestion(thrown) + " (see " + verb + " --help)" : "";
         terminal.tell(verb + ": " + line + help);
         return Exit.FAULT;

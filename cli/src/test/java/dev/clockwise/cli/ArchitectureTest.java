@@ -24,6 +24,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.explain",
                         "dev.clockwise.cli.balance",
                         "dev.clockwise.cli.plan",
+                        "dev.clockwise.cli.topology",
                         "dev.clockwise.cli.audit",
                         "dev.clockwise.cli.compare",
                         "dev.clockwise.cli.check",
@@ -71,7 +72,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "picocli"));
     }
 
-    /** There is one exception: check asks compare what the loss of a node does. */
+    /** Two exceptions: check asks compare what the loss of a node does, and topology asks plan what moves. */
     @Test
     void noVerbKnowsAnother() {
         slices().matching("dev.clockwise.cli.(*)")
@@ -80,6 +81,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 .ignoreDependency(
                         alwaysTrue(), resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options"))
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
+                .ignoreDependency(resideInAnyPackage("..cli.topology"), resideInAnyPackage("..plan"))
                 .check(classes);
     }
 }

@@ -43,7 +43,6 @@ class BadInputTest {
                     owner --nodes a --at 1 zz           | clockwise owner: a position must be a decimal or 0x hexadecimal integer from 0 to 2^128 - 1 (was "zz"): write one such as 42 or 0x2a
                     owner --nodes a\ufffd k             | clockwise owner: --nodes "a\ufffd" did not arrive as UTF-8, so its bytes are not known: give it in a file or on standard input, or set LC_ALL=C.UTF-8
                     owner --nodes a --colour k          | clockwise owner: Unknown option: '--colour': did you mean --copies? (see clockwise owner --help)
-                    owner -t zk://host/path k           | clockwise owner: topology zk:/host/path is not a file: ZooKeeper and etcd are not supported, name a file
                     explain --nodes a                   | clockwise explain: Missing required parameter: 'KEY' (see clockwise explain --help)
                     balance --nodes a --keys missing    | clockwise balance: key file missing does not exist: name a file with one key a line
                     balance --nodes a --keys .          | clockwise balance: key file . is a directory: name a file with one key a line

@@ -31,6 +31,7 @@ class HelpTest {
                 "dialects",
                 "diff",
                 "audit",
+                "topology",
                 "up"
             })
     void everyVerbShowsExamples(String verb) {
@@ -191,7 +192,7 @@ class HelpTest {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(14)
+                .hasSize(15)
                 .allMatch(line -> line.endsWith("."), "ends as a sentence does");
     }
 

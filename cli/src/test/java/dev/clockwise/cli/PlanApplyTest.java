@@ -55,7 +55,7 @@ class PlanApplyTest {
         CommandRun run = apply("-t " + file + " --add c");
         assertThat(run.code()).isZero();
         assertThat(run.err()).isEmpty();
-        assertThat(run.lines()).endsWith("applied: " + file + " is now at epoch 5");
+        assertThat(run.lines()).endsWith("applied: " + file + " is now at version 5");
         assertThat(TopologyDocument.read(file)).isEqualTo(before.plus(Node.of("c")));
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
     }
@@ -63,7 +63,7 @@ class PlanApplyTest {
     @Test
     void theCopyReplacesNoOtherFile() throws IOException {
         Path other = Files.writeString(folder.resolve("other"), "precious");
-        Files.createSymbolicLink(folder.resolve("t.yaml.epoch-4"), other);
+        Files.createSymbolicLink(folder.resolve("t.yaml.version-4"), other);
         CommandRun run = apply("-t " + file("# secret\n" + TWO) + " --add c");
         assertThat(other).hasContent("precious");
         assertThat(Path.of(
@@ -87,7 +87,7 @@ class PlanApplyTest {
 
     @Test
     void commentsSurviveInAHiddenCopy() throws IOException {
-        Path old = folder.resolve("t.yaml.epoch-4");
+        Path old = folder.resolve("t.yaml.version-4");
         assertThat(apply("-t " + file("# call Ana first\n" + TWO) + " --add c").text())
                 .contains("the old text is in " + old);
         assertThat(old).hasContent("# call Ana first\n" + TWO);
@@ -99,7 +99,7 @@ class PlanApplyTest {
         Path file = file(TWO);
         CommandRun run = apply("-t " + file + " --weight a=1");
         assertThat(run.code()).isZero();
-        assertThat(run.lines()).endsWith("nothing to apply: " + file + " stays at epoch 4");
+        assertThat(run.lines()).endsWith("nothing to apply: " + file + " stays at version 4");
         assertThat(file).hasContent(TWO);
     }
 
@@ -134,7 +134,7 @@ class PlanApplyTest {
         Path second = Files.writeString(folder.resolve("second.yaml"), next.replace("b", "d"));
         assertThat(apply(file + " " + first).code()).isZero();
         assertThat(apply(file + " " + first).text()).contains("nothing to apply");
-        assertRefused(apply(file + " " + second), "the second document must have epoch 6");
+        assertRefused(apply(file + " " + second), "the second document must have version 6");
         assertThat(TopologyDocument.read(file)).isEqualTo(TopologyDocument.read(first));
     }
 
@@ -156,7 +156,7 @@ class PlanApplyTest {
             file(other);
             keys.write('k');
         }
-        assertRefused(run.get(), "changed by someone else (read at epoch 4, now at epoch " + epoch + ")");
+        assertRefused(run.get(), "changed by someone else (read at version 4, now at version " + epoch + ")");
         assertThat(file).hasContent(other);
         assertThat(page).doesNotExist();
     }
@@ -180,10 +180,10 @@ class PlanApplyTest {
                 "-t @/t.yaml --remove a --remove b --add c --keys @/keys --cold @/cold --html @/page --save @/next"
                         .replace("@", folder.toString());
         String told = """
-                applied: @/t.yaml is now at epoch 5
+                applied: @/t.yaml is now at version 5
                 wrote 1 cold key to @/cold
                 wrote the page to @/page
-                wrote the topology of epoch 5 to @/next
+                wrote the topology of version 5 to @/next
                 """.replace("@", folder.toString());
         file(TWO);
         assertThat(apply(options).text()).endsWith(told);

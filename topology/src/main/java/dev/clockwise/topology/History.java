@@ -50,6 +50,11 @@ final class History {
         this.store = store;
     }
 
+    /** Every entry that can be read. */
+    List<HistoryEntry> all() {
+        return store.versions().stream().flatMap(version -> entry(version).stream()).toList();
+    }
+
     /** The entries within two versions. The store holds {@code present}; an entry above that was never published. */
     List<HistoryEntry> between(long first, long last, Revision present) {
         List<HistoryEntry> entries = new ArrayList<>();

@@ -173,6 +173,11 @@ public final class StoreSource implements TopologySource {
         }
     }
 
+    /** The history of a store whose document is corrupt or gone, oldest first. */
+    public static List<HistoryEntry> recorded(Store store) {
+        return new History(store).all();
+    }
+
     private static DocumentException missing(Store store, String remedy) {
         return store instanceof FileStore
                 ? new StoreException(store.name(), "cannot be read: no such file: check the path")

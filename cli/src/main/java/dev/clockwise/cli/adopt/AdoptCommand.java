@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Phase;
@@ -12,11 +13,11 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -50,7 +51,7 @@ public final class AdoptCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Parameters(paramLabel = "FILE", description = "The topology document.")
-    private Path document = Path.of("");
+    private TopologyName document = TopologyName.UNSET;
 
     @Option(
             names = "--out",
@@ -64,7 +65,7 @@ public final class AdoptCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NamedTopology named = TopologyOptions.readFile(document);
+        NamedTopology named = NamedTopology.read(document);
         Topology adopted = Phase.of(terminal, "adopting", () -> Adoption.of(named.topology()));
         AdoptReport report = new AdoptReport(
                 adopted.rule().type(),
@@ -72,18 +73,18 @@ public final class AdoptCommand implements Callable<Integer> {
                 TopologyDocument.pointField(adopted.rule()).orElse("points"),
                 adopted.epoch(),
                 prove(named.topology(), adopted));
+        Revision next = named.revision().then(adopted).withTopology(adopted);
         if (out == null) {
-            terminal.out().print(TopologyDocument.write(adopted, DocumentFormat.YAML));
+            terminal.out().print(TopologyDocument.write(next, DocumentFormat.YAML));
             terminal.tell(AdoptText.proof(report));
             return Exit.FINE;
         }
-        boolean json = out.toString().toLowerCase(Locale.ROOT).endsWith(".json");
         Map<String, @Nullable Path> asked = new LinkedHashMap<>();
         asked.put("--out", out);
-        try (OutputFiles files = new OutputFiles(List.of(document), asked, List.of("--out"))) {
+        try (OutputFiles files = new OutputFiles(document.files(), asked, List.of("--out"))) {
             FileTarget target = files.of("--out");
             if (target != null) {
-                target.write(TopologyDocument.write(adopted, json ? DocumentFormat.JSON : DocumentFormat.YAML));
+                target.write(TopologyDocument.write(next, OutputFiles.formatOf(out)));
             }
             files.commit();
         }

@@ -2,29 +2,27 @@ package dev.clockwise.cli.audit;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NodeTrustOption;
 import dev.clockwise.cli.options.Numbers;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.Audit;
 import dev.clockwise.mover.Removal;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.server.NodeTrust;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.text.Wording;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code clockwise audit}: the keys that lie where their owner is not. */
@@ -44,8 +42,8 @@ import picocli.CommandLine.Option;
 public final class AuditCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Option(names = {"-t", "--topology"}, required = true, paramLabel = "FILE", description = "The topology that the routers serve.")
-    private Path file = Path.of("");
+    @Option(names = {"-t", "--topology"}, required = true, paramLabel = "FILE", description = "The topology that the routers serve: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+    private TopologyName name = TopologyName.UNSET;
 
     @Option(names = "--budget", paramLabel = "KEYS", description = "Look at about so many keys on each server (default 1000000).")
     private String budget = "1000000";
@@ -59,8 +57,8 @@ public final class AuditCommand implements Callable<Integer> {
     @Option(names = "--trust-file", description = "Remove even if no router confirms that it serves this topology.")
     private boolean trusted;
 
-    @Option(names = "--nodes-ca", paramLabel = "FILE", description = "Trust nodes with TLS by these certificates (PEM).")
-    private @Nullable Path authorities;
+    @Mixin
+    private NodeTrustOption trust = new NodeTrustOption();
 
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
@@ -73,17 +71,22 @@ public final class AuditCommand implements Callable<Integer> {
     public Integer call() {
         int most = Numbers.whole("--budget", budget, 1, 1_000_000_000, "1000000");
         checkOptions();
-        Topology topology = TopologyOptions.readFile(file).topology();
+        Revision revision = name.read();
+        if (remove && revision.state() != Revision.State.PLAIN) {
+            throw new Fault("--remove would delete the copies of a move (version " + revision.version() + " is "
+                    + revision.state().word() + "): wait for its end; nothing was removed");
+        }
+        Topology topology = revision.topology();
         TopologyOptions.requireActive(topology);
         Placement placement = TopologyOptions.place(terminal, topology);
-        try (Audit audit = Phase.of(terminal, "walking the nodes", () -> Audit.walk(placement, most, this::withTrust))) {
-            AuditReport report = new AuditReport(file.toString(), topology.epoch(), most, audit.counts());
+        try (Audit audit = Phase.of(terminal, "walking the nodes", () -> Audit.walk(placement, most, trust::addTo))) {
+            AuditReport report = new AuditReport(name.toString(), topology.epoch(), most, audit.counts());
             if (!json) {
-                print(() -> AuditText.print(report, terminal));
+                terminal.printEvenUnread(() -> AuditText.print(report, terminal));
             }
             report.problems().forEach(terminal::warn);
             Removal.Outcome outcome = remove && report.stray() > 0
-                    ? audit.removal(() -> holds(topology), trusted).run(() -> consents(report))
+                    ? remove(audit, revision, report)
                     : new Removal.Outcome(0, 0, null);
             return finish(report, outcome);
         }
@@ -96,23 +99,22 @@ public final class AuditCommand implements Callable<Integer> {
         if (remove && !yes && !terminal.typed()) {
             throw new Fault("--remove asks first, and standard input is no terminal: add --yes; nothing was removed");
         }
-        if (remove && Files.exists(file) && !Files.isRegularFile(file)) {
+        Path file = name.file();
+        if (remove && file != null && Files.exists(file) && !Files.isRegularFile(file)) {
             throw new Fault("--remove needs a regular file (was " + file + "): name the one that the routers serve; nothing was removed");
         }
     }
 
-    private NodeOptions withTrust(NodeOptions options) {
-        try {
-            return authorities == null ? options : options.withTls(NodeTrust.in(authorities));
-        } catch (IOException e) {
-            throw new Fault(String.valueOf(e.getMessage()), e);
+    private Removal.Outcome remove(Audit audit, Revision revision, AuditReport report) {
+        try (Store store = Stores.open(name.withSecrets())) {
+            return audit.removal(() -> holds(store, revision), trusted).run(() -> consents(report));
         }
     }
 
-    /** An edit by hand may leave the epoch as it was, so the whole topology is compared. */
-    private boolean holds(Topology topology) {
+    /** An edit by hand may leave the version as it was, so the whole document is compared. */
+    private static boolean holds(Store store, Revision revision) {
         try {
-            return TopologyDocument.read(file).equals(topology);
+            return store.read().filter(found -> TopologyDocument.parseRevision(found.bytes(), store.name()).equals(revision)).isPresent();
         } catch (DocumentException e) {
             return false;
         }
@@ -122,25 +124,16 @@ public final class AuditCommand implements Callable<Integer> {
         if (report.onlyCopies() > 0) {
             terminal.warn(AuditText.onlyCopies(report));
         }
-        if (yes) {
-            return true;
-        }
-        terminal.tell("Delete " + Wording.plural(report.stray(), "stray key") + "? Type yes or no.");
-        try {
-            String answer = new BufferedReader(new InputStreamReader(terminal.in(), StandardCharsets.UTF_8)).readLine();
-            return answer != null && answer.strip().matches("(?i)y|yes");
-        } catch (IOException e) {
-            throw new Fault("could not read the answer (" + e.getMessage() + "): use --yes; nothing was removed", e);
-        }
+        return yes || terminal.confirms("Delete " + Wording.plural(report.stray(), "stray key") + "?");
     }
 
     private int finish(AuditReport report, Removal.Outcome outcome) {
         if (json) {
-            print(() -> AuditJson.print(report, outcome, terminal));
+            terminal.printEvenUnread(() -> AuditJson.print(report, outcome, terminal));
         } else if (report.stray() > 0 && !remove) {
-            print(() -> terminal.line("Add --remove to delete them."));
+            terminal.printEvenUnread(() -> terminal.line("Add --remove to delete them."));
         } else if (report.stray() > 0 && outcome.stopped() == null) {
-            print(() -> AuditText.printRemoval(report, outcome, terminal));
+            terminal.printEvenUnread(() -> AuditText.printRemoval(report, outcome, terminal));
         }
         if (outcome.stopped() != null) {
             throw new Fault(outcome.stopped() + "; " + Wording.plural(outcome.removed(), "key was", "keys were") + " removed before that");
@@ -149,14 +142,5 @@ public final class AuditCommand implements Callable<Integer> {
             return Exit.FAULT;
         }
         return report.isComplete() && outcome.gone() == report.stray() ? Exit.FINE : Exit.FOUND;
-    }
-
-    private void print(Runnable printing) {
-        try {
-            printing.run();
-            terminal.out().flush();
-        } catch (Output.ReaderGone ignored) {
-            // The exit code must still tell whether stray keys are left.
-        }
     }
 }

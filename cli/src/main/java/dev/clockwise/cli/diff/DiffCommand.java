@@ -5,6 +5,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
@@ -55,7 +56,7 @@ public final class DiffCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Parameters(paramLabel = "LEFT RIGHT", arity = "0..*", description = "Two topology documents; one with --owners.")
-    private List<Path> documents = List.of();
+    private List<TopologyName> documents = List.of();
 
     @Option(
             names = "--owners",
@@ -90,7 +91,7 @@ public final class DiffCommand implements Callable<Integer> {
         if (owners != null && keys != null) {
             throw new Fault("--owners names its own keys, and --keys was given too: leave --keys out");
         }
-        NamedTopology left = TopologyOptions.readFile(documents.get(0));
+        NamedTopology left = NamedTopology.read(documents.get(0));
         DiffReport diff = owners == null ? ofDocuments(left) : ofOwners(left, owners);
         if (json) {
             DiffJson.print(diff, terminal);
@@ -101,7 +102,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
 
     private DiffReport ofDocuments(NamedTopology left) {
-        NamedTopology right = TopologyOptions.readFile(documents.get(1));
+        NamedTopology right = NamedTopology.read(documents.get(1));
         Placement before = TopologyOptions.place(terminal, left.topology());
         Placement after = TopologyOptions.place(terminal, right.topology());
         Difference exact = Difference.isExact(before, after)

@@ -1,12 +1,14 @@
 package dev.clockwise.cli.files;
 
 import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.topology.document.DocumentFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,11 @@ public final class OutputFiles implements AutoCloseable {
         } catch (IOException e) {
             return false; // opening it will tell
         }
+    }
+
+    /** JSON if the name ends in {@code .json}, else YAML. */
+    public static DocumentFormat formatOf(Path file) {
+        return file.toString().toLowerCase(Locale.ROOT).endsWith(".json") ? DocumentFormat.JSON : DocumentFormat.YAML;
     }
 
     /** The draft of an option's file; null where it was not asked for. */

@@ -18,6 +18,7 @@ import dev.clockwise.planner.Planner;
 import dev.clockwise.server.page.Lesson;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that name a topology: a file, or nodes inline. */
+/** The options that name a topology: a file, a store, or nodes inline. */
 public final class TopologyOptions {
 
     /** The warning for a topology without an active node. */
@@ -41,8 +42,8 @@ public final class TopologyOptions {
     @Option(
             names = {"-t", "--topology"},
             paramLabel = "FILE",
-            description = "The topology document (YAML or JSON).")
-    private @Nullable Path file;
+            description = "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+    private @Nullable TopologyName file;
 
     @Option(
             names = "--nodes",
@@ -86,8 +87,8 @@ public final class TopologyOptions {
         return rule;
     }
 
-    /** The file named; null where none is. */
-    public @Nullable Path file() {
+    /** The file or store named; null where none is. */
+    public @Nullable TopologyName name() {
         return file;
     }
 
@@ -141,12 +142,12 @@ public final class TopologyOptions {
             throw new Fault("--placement goes with --nodes: in a file, set placement");
         }
         if (file != null) {
-            return readFile(file);
+            return NamedTopology.read(file);
         }
         if (nodes == null) {
             throw new Fault("no topology: name one with -t FILE or --nodes ID[=W],…");
         }
-        return new NamedTopology("nodes given inline", inline(parseNodes(nodes)));
+        return new NamedTopology("nodes given inline", Revision.of(inline(parseNodes(nodes))));
     }
 
     /** These nodes, placed as {@link #PLACEMENT} or {@code --points} says. */
@@ -253,19 +254,6 @@ public final class TopologyOptions {
     public static void requireActive(Topology topology) {
         if (topology.nodes().stream().noneMatch(Node::isActive)) {
             throw new Fault("no node of positive weight, so no placement owns a key: give one a weight above 0");
-        }
-    }
-
-    /** The topology in a file. */
-    public static NamedTopology readFile(Path file) {
-        String name = file.toString();
-        if (name.matches("(?s)(zk|etcd):/.*")) {
-            throw new Fault("topology " + name + " is not a file: ZooKeeper and etcd are not supported, name a file");
-        }
-        try {
-            return new NamedTopology(name, TopologyDocument.read(file));
-        } catch (DocumentException e) {
-            throw withImportAdvice(e);
         }
     }
 

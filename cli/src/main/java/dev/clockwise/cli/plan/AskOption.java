@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** {@code --ask}: asks the nodes that gain keys whether they hold some of them already. */
-final class AskOption {
+public final class AskOption {
     private static final int KNOCK_MILLIS = 300;
     private static final int MOST_NODES = 64;
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.[0-9]+){3}|::1");
@@ -32,7 +32,8 @@ final class AskOption {
             description = "Which Redis nodes may be asked for old values of keys that they gain: all, loopback or none (default: the variable CLOCKWISE_ASK, or all).")
     private String which = "all";
 
-    OldValues oldValues(Movement movement) {
+    /** Asks the nodes that this option allows. */
+    public OldValues oldValues(Movement movement) {
         if (!List.of("all", "loopback", "none").contains(which)) {
             throw new Fault("--ask must be all, loopback or none (was " + Wording.quoted(which) + "): give one of them; nothing was written");
         }
@@ -80,7 +81,7 @@ final class AskOption {
     }
 
     /** Tells what was found, on standard error. */
-    static void tell(OldValues old, boolean applied, Terminal terminal) {
+    public static void tell(OldValues old, boolean applied, Terminal terminal) {
         old.found().forEach(each -> terminal.warn("warning: " + each.sentence()));
         if (!old.found().isEmpty()) {
             terminal.tell(applied

@@ -53,7 +53,7 @@ final class ChangeOptions {
     }
 
     /**
-     * The topology with these changes, an epoch later unless it is as before; its map is planned anew where the
+     * The topology with these changes, a version later unless it is as before; its map is planned anew where the
      * placement keeps one.
      */
     NamedTopology of(NamedTopology before, @Nullable PlacementRule rule, Terminal terminal) {
@@ -73,7 +73,7 @@ final class ChangeOptions {
         Topology planned = planner.isEmpty()
                 ? next
                 : Phase.of(terminal, "planning", () -> planner.get().plan(from, next));
-        return new NamedTopology(before.name(), planned);
+        return new NamedTopology(before.name(), before.revision().then(planned));
     }
 
     /** The same nodes under another rule, without the points and attributes that it does not take. */

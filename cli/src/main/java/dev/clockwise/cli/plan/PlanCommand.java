@@ -3,11 +3,11 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
-import dev.clockwise.Topology;
 import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
@@ -15,14 +15,13 @@ import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.OldValues;
-import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -30,8 +29,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code clockwise plan}: what a change of the nodes will move, before it is made. */
 @Command(
@@ -59,8 +60,11 @@ public final class PlanCommand implements Callable<Integer> {
     /** A line for each file that was written. */
     private final List<String> written = new ArrayList<>();
 
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     @Parameters(paramLabel = "BEFORE AFTER", arity = "0..2", description = "Two topology documents.")
-    private List<Path> documents = List.of();
+    private List<TopologyName> documents = List.of();
 
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
@@ -113,7 +117,7 @@ public final class PlanCommand implements Callable<Integer> {
         }
         NamedTopology before = before();
         NamedTopology after = after(before);
-        apply.check(origin(), before.topology(), after.topology());
+        apply.check(origin(), before.revision(), after);
         try {
             PlanReport report = planAndWrite(before, after);
             print(report);
@@ -137,14 +141,14 @@ public final class PlanCommand implements Callable<Integer> {
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
             OldValues old = Phase.of(terminal, "asking the nodes", () -> ask.oldValues(movement));
             PlanReport report = Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
-            writeDrafts(files, report, movement, after.topology());
+            writeDrafts(files, report, movement, after.revision());
             if (apply.allows(report)) {
-                ApplyOptions.apply(Objects.requireNonNull(origin()), before.topology(), after.topology(), written::add);
+                ApplyOptions.apply(Objects.requireNonNull(origin()), before.revision(), after.revision(), Publisher.command(spec), written::add);
             }
             files.commit();
             wrote(cold, Wording.plural(counts == null ? 0 : counts.moved(), "cold key"));
             wrote(html, "the page");
-            wrote(save, "the topology of epoch " + after.topology().epoch());
+            wrote(save, "the topology of version " + after.revision().version());
             return report;
         }
     }
@@ -187,18 +191,20 @@ public final class PlanCommand implements Callable<Integer> {
         return Exit.FOUND;
     }
 
-    /** The file that the topology before comes from; null for {@code --nodes}. */
-    private @Nullable Path origin() {
-        return documents.isEmpty() ? topology.file() : documents.get(0);
+    /** Where the topology before comes from; null for {@code --nodes}. */
+    private @Nullable TopologyName origin() {
+        return documents.isEmpty() ? topology.name() : documents.get(0);
     }
 
     private OutputFiles files() {
-        Path origin = origin();
+        TopologyName name = origin();
+        Path origin = name == null ? null : name.file();
         if (save != null && origin != null && OutputFiles.isSame(origin, save)) {
             throw new Fault("--save names " + save + ", which is read: use --apply to change it; nothing was written");
         }
-        List<Path> inputs = new ArrayList<>(documents);
-        Stream.of(topology.file(), keys).filter(Objects::nonNull).forEach(inputs::add);
+        List<Path> inputs = new ArrayList<>();
+        documents.forEach(document -> inputs.addAll(document.files()));
+        Stream.of(origin, keys).filter(Objects::nonNull).forEach(inputs::add);
         Map<String, @Nullable Path> asked = new LinkedHashMap<>();
         asked.put("--cold", cold);
         asked.put("--html", html);
@@ -206,19 +212,15 @@ public final class PlanCommand implements Callable<Integer> {
         return new OutputFiles(inputs, asked, List.of("--cold", "--save"));
     }
 
-    private void writeDrafts(OutputFiles files, PlanReport report, Movement movement, Topology after) {
+    private void writeDrafts(OutputFiles files, PlanReport report, Movement movement, Revision after) {
         FileTarget page = files.of("--html");
         if (page != null) {
             page.write(new PlanPage(report).html(movement));
         }
         FileTarget document = files.of("--save");
         if (document != null && save != null) {
-            document.write(TopologyDocument.write(after, formatOf(save)));
+            document.write(TopologyDocument.write(after, OutputFiles.formatOf(save)));
         }
-    }
-
-    private static DocumentFormat formatOf(Path file) {
-        return file.toString().toLowerCase(Locale.ROOT).endsWith(".json") ? DocumentFormat.JSON : DocumentFormat.YAML;
     }
 
     private NamedTopology before() {
@@ -237,8 +239,8 @@ public final class PlanCommand implements Callable<Integer> {
         return read(documents.get(0));
     }
 
-    private NamedTopology read(Path document) {
-        return Phase.of(terminal, "reading the topology", () -> TopologyOptions.readFile(document));
+    private NamedTopology read(TopologyName document) {
+        return Phase.of(terminal, "reading the topology", () -> NamedTopology.read(document));
     }
 
     private NamedTopology after(NamedTopology before) {

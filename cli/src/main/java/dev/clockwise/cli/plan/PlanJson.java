@@ -14,7 +14,7 @@ final class PlanJson {
     private final PlanReport report;
     private final Json json;
 
-    private PlanJson(PlanReport report, Json json) {
+    PlanJson(PlanReport report, Json json) {
         this.report = report;
         this.json = json;
     }
@@ -25,7 +25,7 @@ final class PlanJson {
         }
     }
 
-    private void body() {
+    void body() {
         side("before", report.before());
         side("after", report.after());
         json.array(

@@ -4,8 +4,8 @@
  *
  * <p>{@code PlanCommand} runs the steps. {@code ChangeOptions} makes the topology after. {@link dev.clockwise.Movement}
  * computes what moves, and {@code KeyCounts} counts the user's keys. {@code TopologyChanges} says what differs. {@code
- * PlanAnalysis} fills the report and decides on the warning. {@code ApplyOptions} writes the topology back.
- * {@code AskOption} asks live nodes for old values.
+ * PlanAnalysis} fills the report and decides on the warning. {@code Publisher} writes the topology back.
+ * {@code AskOption} asks live nodes for old values. {@code Plan} lends all this to the verb {@code topology}.
  */
 @NullMarked
 package dev.clockwise.cli.plan;

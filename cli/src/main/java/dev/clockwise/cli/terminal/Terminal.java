@@ -1,9 +1,11 @@
 package dev.clockwise.cli.terminal;
 
 import dev.clockwise.topology.text.Wording;
+import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -98,6 +100,27 @@ public record Terminal(
     /** Prints an escaped line on standard error, in the colour of warnings. */
     public void warn(String text) {
         error.println(shown(Styled.warning(text), errorScreen));
+    }
+
+    /** Prints, and goes on if the reader has left. This is for verbs whose exit code must still be right. */
+    public void printEvenUnread(Runnable printing) {
+        try {
+            printing.run();
+            out.flush();
+        } catch (Output.ReaderGone ignored) {
+            // The exit code tells the result.
+        }
+    }
+
+    /** Asks a person, and tells whether the answer was yes. */
+    public boolean confirms(String question) {
+        tell(question + " Type yes or no.");
+        try {
+            String answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+            return answer != null && answer.strip().matches("(?i)y|yes");
+        } catch (IOException e) {
+            throw new Fault("could not read the answer (" + e.getMessage() + "): use --yes; nothing was changed", e);
+        }
     }
 
     private static String shown(Object part, boolean onScreen) {

@@ -5,11 +5,13 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
 import dev.clockwise.cli.options.Numbers;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Version;
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
@@ -20,7 +22,6 @@ import dev.clockwise.server.admin.Served;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
-import dev.clockwise.local.RedisBinary;
 import dev.clockwise.topology.json.PublicAddress;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
@@ -198,10 +199,12 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     private TopologySource source(@Nullable DemoTopology inside) {
-        Path file = inside == null ? topology.file() : inside.file();
-        return file == null
-                ? new FixedTopologySource(topology.readInlineTagged(terminal))
-                : EmbeddingSource.open(file);
+        TopologyName name = inside == null ? topology.name() : new TopologyName(inside.file().toString());
+        if (name == null) {
+            return new FixedTopologySource(topology.readInlineTagged(terminal));
+        }
+        Path file = name.file();
+        return file == null ? TopologySource.open(name.withSecrets()) : EmbeddingSource.open(file);
     }
 
     private void tell(RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside) throws IOException, InterruptedException {

@@ -1,0 +1,68 @@
+package dev.clockwise.cli.options;
+
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.PublicAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Where a topology is kept: a file, {@code zk://…} or {@code etcd://…}. It prints without secrets. Immutable. */
+public final class TopologyName {
+
+    /** The value of a required option before it is parsed. */
+    public static final TopologyName UNSET = new TopologyName("");
+
+    private final String text;
+
+    public TopologyName(String text) {
+        this.text = text;
+    }
+
+    /** The file; null if this names a store on servers. */
+    public @Nullable Path file() {
+        return text.contains("://") && !Stores.isFile(text) ? null : Path.of(text);
+    }
+
+    /** The file, or nothing. */
+    public List<Path> files() {
+        Path file = file();
+        return file == null ? List.of() : List.of(file);
+    }
+
+    /** The name as it was given. It may hold a password, so never print it. */
+    public String withSecrets() {
+        return text;
+    }
+
+    /** Reads the document once. A file may be a pipe, and loads no class of a store. */
+    public Revision read() {
+        Path file = file();
+        if (file != null) {
+            try {
+                return TopologyDocument.parseRevision(DocumentFile.read(file), file.toString());
+            } catch (DocumentException e) {
+                throw TopologyOptions.withImportAdvice(e);
+            }
+        }
+        try (TopologySource source = TopologySource.open(text)) {
+            return source.current();
+        }
+    }
+
+    /** An argument without the login and the options of the address in it. */
+    public static String withoutSecrets(String argument) {
+        int scheme = argument.indexOf("://");
+        return scheme < 0 ? argument : argument.substring(0, scheme) + "://" + PublicAddress.of("@" + argument.substring(scheme + 3));
+    }
+
+    @Override
+    public String toString() {
+        Path file = file();
+        return file == null ? withoutSecrets(text) : file.toString();
+    }
+}

@@ -1,0 +1,46 @@
+package dev.clockwise.cli.topology;
+
+import dev.clockwise.cli.files.OutputFiles;
+import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code clockwise topology show}. */
+@Command(name = "show", description = "Prints the present version and its nodes, without passwords.",
+        footer = "  clockwise topology show -t zk://zk-1/cache --save next.yaml")
+final class ShowCommand extends StoreCommand {
+
+    @Option(names = "--save", paramLabel = "FILE", description = "Write the whole topology with the next version, to edit and apply it.")
+    private @Nullable Path save;
+
+    ShowCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run(Versions versions) {
+        TopologySource source = versions.source();
+        List<HistoryEntry> latest = source.history(source.current().version(), Long.MAX_VALUE);
+        HistoryEntry present = latest.get(latest.size() - 1);
+        print(new ShowReport(store.toString(), present));
+        if (save != null) {
+            Revision draft = present.revision().then(present.revision().topology());
+            try (OutputFiles files = new OutputFiles(store.files(), Map.of("--save", save), List.of("--save"))) {
+                Objects.requireNonNull(files.of("--save")).write(TopologyDocument.write(draft, OutputFiles.formatOf(save)));
+                files.commit();
+            }
+            terminal.tell("wrote a draft of version " + draft.version() + " to " + save + ": edit it, then use clockwise topology apply");
+        }
+        return Exit.FINE;
+    }
+}
