@@ -1,5 +1,8 @@
 package dev.clockwise.mover;
 
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
@@ -20,9 +23,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shows at each node what a router serves there, so that an {@link Audit} deletes nothing by another topology. It costs one
- * idle connection to each node. Its state lives in one event loop.
+ * idle connection to each node. It also reads the plates of other routers, and logs {@link Disagreements}.
+ * Its state lives in one event loop.
  */
 public final class Nameplates implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Nameplates.class);
+
+    /** CLIENT LIST is slow at a node with many clients, so only one node is asked in so many seconds. */
+    private static final int LOOK_SECONDS = 10;
+
+    private final Disagreements disagreements;
+    private long seconds;
     private final Nodes nodes;
     private final long standInMillis;
     private final Map<Node, Shown> shown = new HashMap<>();
@@ -36,7 +47,12 @@ public final class Nameplates implements AutoCloseable {
 
     /** Nothing is shown before {@link #start}. */
     public Nameplates(Fleet fleet, Duration standInLife) {
+        this(fleet, standInLife, LOG::warn);
+    }
+
+    Nameplates(Fleet fleet, Duration standInLife, Consumer<String> log) {
         nodes = Nodes.of(fleet);
+        disagreements = new Disagreements(nodes.name(), log);
         standInMillis = nodes.reroutes() ? standInLife.toMillis() : 0;
         latest = nodes.placement().topology();
     }
@@ -44,12 +60,22 @@ public final class Nameplates implements AutoCloseable {
     /** Begins to show them. Each second, plates are replaced whose connections broke. Call it once. */
     public void start() {
         nodes.watch(this::coming, this::refresh);
-        timer = nodes.loop().scheduleWithFixedDelay(this::refresh, 0, 1, TimeUnit.SECONDS);
+        timer = nodes.loop().scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
     }
 
     private CompletableFuture<?> coming(Placement next) {
         latest = next.topology();
         return show().orTimeout(1, TimeUnit.SECONDS);
+    }
+
+    private void tick() {
+        refresh();
+        if (seconds % LOOK_SECONDS == 0 && !shown.isEmpty()) {
+            Map.Entry<Node, Shown> next = List.copyOf(shown.entrySet()).get(Math.floorMod(seconds / LOOK_SECONDS, shown.size()));
+            CompletableFuture<?> unused = next.getValue().line().send(List.of("CLIENT", "LIST"), List.of())
+                    .thenAccept(clients -> disagreements.look(next.getKey(), Nameplate.in(clients.toString()), seconds));
+        }
+        seconds++;
     }
 
     private void refresh() {

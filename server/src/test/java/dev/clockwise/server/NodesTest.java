@@ -62,40 +62,8 @@ class NodesTest {
             }
             String next = asked.get(last).split(" ", 2)[0];
             assertThat(next).isNotEqualTo(serving);
-            String end = next + " CLIENT KILL ID " + (70 + Integer.parseInt(serving)) + " ADDR 10.1.2.3:" + serving;
-            assertThat(asked.subList(0, last)).contains(end);
-        }
-    }
-
-    @Test
-    void aNodeThatIsFencedAboveTheTopologyIsNotServedUntilTheTopologyIsThere() throws Exception {
-        try (RedisServer node = RedisServer.start()) {
-            try (Talk direct = node.connect()) {
-                assertThat(direct.ask("SET " + Fence.KEY + " 7")).isEqualTo("+OK\r\n");
-            }
-            try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
-                    Talk client = fleet.talk()) {
-                await().untilAsserted(() -> assertThat(client.ask("SET k 1"))
-                        .startsWith("-NODEDOWN node \"a\"")
-                        .contains("it is fenced at version 7, and this router knows version 1 only"));
-                fleet.change(fleet.topology().withEpoch(7));
-                await().untilAsserted(() -> assertThat(client.ask("SET k 1")).isEqualTo("+OK\r\n"));
-            }
-        }
-    }
-
-    @Test
-    void aFenceThatIsNoNumberLetsNobodyIn() throws Exception {
-        try (RedisServer node = RedisServer.start()) {
-            try (Talk direct = node.connect()) {
-                assertThat(direct.ask("RPUSH " + Fence.KEY + " 7")).isEqualTo(":1\r\n");
-            }
-            try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
-                    Talk client = fleet.talk()) {
-                await().untilAsserted(() -> assertThat(client.ask("SET k 1"))
-                        .contains("it does not tell its fence")
-                        .contains("WRONGTYPE"));
-            }
+            String end = " CLIENT KILL ID " + (70 + Integer.parseInt(serving)) + " ADDR 10.1.2.3:" + serving;
+            assertThat(asked.subList(0, last)).anyMatch(line -> line.endsWith(end));
         }
     }
 

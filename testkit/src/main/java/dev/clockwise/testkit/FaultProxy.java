@@ -1,5 +1,7 @@
 package dev.clockwise.testkit;
 
+import java.util.Map;
+import java.util.HashMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,6 +40,8 @@ public final class FaultProxy implements AutoCloseable {
     private final long begin = System.nanoTime() - 1;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final List<ProxiedConnection> connections = new ArrayList<>();
+
+    private final Map<ProxiedConnection, Fault> singledOut = new HashMap<>();
 
     private volatile int targetPort;
     private volatile boolean over;
@@ -108,6 +112,7 @@ public final class FaultProxy implements AutoCloseable {
     public void become(Fault next) throws IOException {
         ask(() -> {
             fault = next;
+            singledOut.clear();
             if (next.kind() == Fault.Kind.REFUSING) {
                 stopListening();
                 connections.forEach(connection -> connection.close(true));
@@ -115,6 +120,16 @@ public final class FaultProxy implements AutoCloseable {
                 listen();
             }
         });
+    }
+
+    /**
+     * Treats only the connections that are there now by a fault, until the next {@link #become}.
+     *
+     * @param theirs the fault
+     * @throws IOException when the proxy is closed
+     */
+    public void afflictPresent(Fault theirs) throws IOException {
+        ask(() -> connections.forEach(connection -> singledOut.put(connection, theirs)));
     }
 
     /**
@@ -257,7 +272,7 @@ public final class FaultProxy implements AutoCloseable {
         long next = Long.MAX_VALUE;
         for (ProxiedConnection connection : connections) {
             if (!connection.isClosed()) {
-                next = Math.min(next, connection.move(fault, now));
+                next = Math.min(next, connection.move(singledOut.getOrDefault(connection, fault), now));
             }
         }
         connections.removeIf(ProxiedConnection::isClosed);

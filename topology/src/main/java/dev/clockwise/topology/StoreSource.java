@@ -296,6 +296,16 @@ public final class StoreSource implements TopologySource {
     }
 
     @Override
+    public CompletionStage<Revision> readNewest() {
+        return later(() -> {
+            if (store instanceof FileStore) {
+                FileStore.refuseConfigMap(Path.of(store.name()));
+            }
+            return take().revision();
+        });
+    }
+
+    @Override
     public List<HistoryEntry> history(long first, long last) {
         refresh();
         return history.between(first, last, current());

@@ -1,5 +1,6 @@
 package dev.clockwise.topology;
 
+import java.util.concurrent.CompletableFuture;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.file.FileStore;
@@ -69,6 +70,14 @@ public interface TopologySource extends AutoCloseable {
 
     /** Asks the store itself, after this call. The stage fails if the store is away or its document is refused. */
     CompletionStage<Revision> read();
+
+    /**
+     * Like {@link #read}, and it proves that nothing newer was published before this call. Routers lower fences by it. So it
+     * fails for a source that has no store, or only a copy that may be late, such as a mounted ConfigMap.
+     */
+    default CompletionStage<Revision> readNewest() {
+        return CompletableFuture.failedFuture(new IllegalStateException(name() + " has no store to ask"));
+    }
 
     /** All that the history still has, oldest first. The last entry is the current one. Waits for the store. */
     default List<HistoryEntry> history() {

@@ -148,6 +148,11 @@ final class EmbeddingSource implements TopologySource {
     }
 
     @Override
+    public CompletionStage<Revision> readNewest() {
+        return file.readNewest();
+    }
+
+    @Override
     public Subscription watch(Listener listener) {
         Subscription topologies = served.watch(listener);
         Subscription problems = file.watch(new ProblemsOnly(listener));

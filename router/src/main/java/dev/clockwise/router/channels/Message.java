@@ -35,6 +35,17 @@ record Message(String word, String name) {
                 word, length < 0 ? "" : frame.toString(lineEnd(frame, at) + 2, length, StandardCharsets.ISO_8859_1));
     }
 
+    /** The channel on which it was published. After a pattern, that is the third value of the frame. */
+    String channel(ByteBuf frame) {
+        if (!word.equals("pmessage")) {
+            return name;
+        }
+        int at = lineEnd(frame, frame.readerIndex()) + 2;
+        at = lineEnd(frame, at) + word.length() + 4;
+        at = lineEnd(frame, at) + name.length() + 4;
+        return frame.toString(lineEnd(frame, at) + 2, blobLength(frame, at), StandardCharsets.ISO_8859_1);
+    }
+
     /** Where the line that begins here has its end. */
     private static int lineEnd(ByteBuf frame, int from) {
         return frame.indexOf(from, frame.writerIndex(), (byte) '\r');

@@ -77,7 +77,7 @@ final class SubscriberConnection implements PushListener {
         }
         try {
             if (message != null) {
-                hub.deliver(message, bytes);
+                hub.received(this, message, bytes);
             }
         } finally {
             bytes.release();
@@ -89,6 +89,11 @@ final class SubscriberConnection implements PushListener {
     public void over(String why) {
         over = true;
         hub.lost(this, connection.node(), List.copyOf(topics), why);
+    }
+
+    /** Is done when all has arrived that the node has sent until now. */
+    CompletableFuture<?> ping() {
+        return Ask.send(connection, "PING");
     }
 
     private void checkLater() {
@@ -105,7 +110,7 @@ final class SubscriberConnection implements PushListener {
             connection.close();
             return;
         }
-        CompletableFuture<?> unused = Ask.send(connection, "PING");
+        CompletableFuture<?> unused = ping();
         checkLater();
     }
 

@@ -1,5 +1,6 @@
 package dev.clockwise.router.channels;
 
+import org.jspecify.annotations.Nullable;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -45,6 +46,9 @@ public final class SubscriptionHub implements TableWatcher {
     private final FleetLoop loop;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
     private final Map<Endpoint, SubscriberConnection> feeds = new HashMap<>();
+
+    private @Nullable Handover handover;
+    private int changes;
 
     /** The hub of one event loop. */
  public SubscriptionHub(FleetLoop loop) {
@@ -103,7 +107,11 @@ public final class SubscriptionHub implements TableWatcher {
     /** Whether nodes send its messages themselves, each those of its own keys. */
     private static boolean isOfNodes(Topic topic) {
         return topic.kind() == Topic.Kind.CHANNEL
-                && (topic.name().startsWith("__keyspace@") || topic.name().startsWith("__keyevent@"));
+                && isOfNodes(topic.name());
+    }
+
+    static boolean isOfNodes(String channel) {
+        return channel.startsWith("__keyspace@") || channel.startsWith("__keyevent@");
     }
 
     private List<Topic> all() {
@@ -114,6 +122,17 @@ public final class SubscriptionHub implements TableWatcher {
 
     @Override
     public CompletableFuture<Void> prepare(RoutingTable next) {
+        if (handover != null) {
+            handover.end();
+        }
+        handover = new Handover(this, loop.table());
+        int change = ++changes;
+        later(() -> {
+            if (change == changes && handover != null) {
+                handover.end();
+                handover = null;
+            }
+        });
         List<CompletableFuture<?>> answers = new ArrayList<>();
         for (Topic topic : all()) {
             feeds(next, topic).forEach(feed -> answers.add(topic.prepareAt(feed)));
@@ -131,6 +150,18 @@ public final class SubscriptionHub implements TableWatcher {
     /** Runs something once what was sent to a node by an older topology has arrived. */
     void later(Runnable leave) {
         Future<?> unused = loop.loop().schedule(leave, LEAVE_AFTER_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The connection to a node, if there is one. */
+    @Nullable SubscriberConnection feedOf(Node node) {
+        return feeds.get(Endpoint.of(node));
+    }
+
+    /** A message has arrived. Its bytes stay the caller's. */
+    void received(SubscriberConnection from, Message message, ByteBuf bytes) {
+        if (handover == null || !handover.holds(from, message, bytes)) {
+            deliver(message, bytes);
+        }
     }
 
     /** Gives a message of a node, which stays as it is, to all who listen. */

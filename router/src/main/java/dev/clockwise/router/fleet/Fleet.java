@@ -1,5 +1,6 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.router.node.Dialer;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
@@ -53,8 +54,9 @@ public final class Fleet implements AutoCloseable {
                 first,
                 options,
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)));
+        Dialer.Shared dialing = new Dialer.Shared(() -> source.readNewest().thenApply(Revision::version));
         for (EventLoop loop : environment.loops()) {
- loops.put(loop, new FleetLoop(environment, loop, protocol, options.nodes(), state, loops.isEmpty()));
+ loops.put(loop, new FleetLoop(environment, loop, protocol, options.nodes(), dialing, state, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
         checks = new HealthChecks(loops.values().iterator().next(), state, options.checks());

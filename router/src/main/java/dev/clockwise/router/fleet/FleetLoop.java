@@ -58,13 +58,14 @@ public final class FleetLoop {
     private RoutingTable newest;
 
     private int turn;
+    private boolean closed;
 
-    FleetLoop(Environment environment, EventLoop loop, NodeProtocol protocol, NodeOptions options, FleetState state, boolean first) {
+    FleetLoop(Environment environment, EventLoop loop, NodeProtocol protocol, NodeOptions options, Dialer.Shared dialing, FleetState state, boolean first) {
         this.environment = environment;
         this.loop = loop;
         this.protocol = protocol;
         this.flush = new LoopFlush(loop);
-        this.dialer = new Dialer(environment, loop, flush, options);
+        this.dialer = new Dialer(environment, loop, flush, options, dialing);
         this.state = state;
         this.observer = state.observer(first);
         this.table = state.table();
@@ -234,7 +235,13 @@ public final class FleetLoop {
         return dialer.meters().all();
     }
 
+    /** Whether the fleet is closed. */
+    public boolean isClosed() {
+        return closed;
+    }
+
     void close() {
+        closed = true;
         allShared().forEach(NodeConnection::abort);
         shared.clear();
         sharedByNode.clear();

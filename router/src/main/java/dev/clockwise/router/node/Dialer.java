@@ -1,5 +1,11 @@
 package dev.clockwise.router.node;
 
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,17 +27,49 @@ public final class Dialer {
     private final NodeOptions options;
     private final NodeMeters meters = new NodeMeters();
 
+    private final Killer killer = new Killer(this);
+    private final Shared shared;
+
+    /**
+     * What the dialers of one router share.
+     *
+     * @param storedVersion reads the version of the topology from the store itself, and does not wait
+     * @param doubtful by host and port, so it outlasts a node's id and password
+     */
+    public record Shared(Supplier<CompletionStage<Long>> storedVersion, Map<String, DoubtfulConnections> doubtful) {
+        /** For a router that has no connection yet. */
+        public Shared(Supplier<CompletionStage<Long>> storedVersion) {
+            this(storedVersion, new ConcurrentHashMap<>());
+        }
+    }
+
     /** A dialer for one of the environment's loops. */
-    public Dialer(Environment environment, EventLoop loop, LoopFlush flush, NodeOptions options) {
+    public Dialer(Environment environment, EventLoop loop, LoopFlush flush, NodeOptions options, Shared shared) {
         this.environment = environment;
         this.loop = loop;
         this.flush = flush;
         this.options = options;
+        this.shared = shared;
     }
 
     /** How long to wait before the next connect, after so many failures in a row. */
     long backoffNanos(int failures) {
         return options.backoffNanos(failures, environment.random());
+    }
+
+    DoubtfulConnections doubtful(NodeAddress address) {
+        return shared.doubtful().computeIfAbsent(address.toString(), DoubtfulConnections::new);
+    }
+
+    Killer killer() {
+        return killer;
+    }
+
+    /** The version in the store. It completes in this loop, and fails if the store is silent for the time of a connect. */
+    CompletableFuture<Long> storedVersion() {
+        CompletableFuture<Long> version = shared.storedVersion().get().toCompletableFuture().copy();
+        Future<?> timer = loop.schedule(() -> version.cancel(false), options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        return version.whenCompleteAsync((found, problem) -> timer.cancel(false), loop);
     }
 
     EventLoop loop() {

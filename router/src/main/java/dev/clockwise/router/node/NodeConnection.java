@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import java.util.stream.Stream;
 import dev.clockwise.Node;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
@@ -19,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  * back in that order. It connects when it is first needed and then whenever it can, for as long as it is open.
  *
  * <p>A call that was not sent waits for the connection until its time is over. One that may have left gets no second
- * chance when the connection breaks, unless it {@linkplain Call#mayRepeat() may be repeated}. Used in one event loop.
+ * chance when the connection breaks, unless it {@linkplain Call#mayRepeat() may be repeated}.
+ *
+ * <p>Calls also wait while the node has {@link DoubtfulConnections}. Used in one event loop.
  */
 public final class NodeConnection {
 
-    private static final String SILENT = "did not reply in time";
- private static final String BUSY = "it is busy running a script";
+    static final String SILENT = "did not reply in time";
+ private static final String BUSY = NodeProtocol.RUNS_SCRIPT;
 
     /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
     private static final int STUCK = 3;
@@ -66,7 +69,7 @@ public final class NodeConnection {
     private final PendingCalls calls;
     private final List<Runnable> onWritable = new ArrayList<>();
     private final List<Runnable> onSettled = new ArrayList<>();
-    private final BrokenConnections broken = new BrokenConnections();
+    private final DoubtfulConnections doubtful;
 
     private final Events events = new Events();
 
@@ -85,6 +88,9 @@ public final class NodeConnection {
     private int failures;
     private String cause = "not connected yet";
     private boolean closing;
+
+    /** Whether calls wait for a round of the {@link Killer}. */
+    private boolean held;
 
     private NodeConnection(
             Node node,
@@ -105,7 +111,8 @@ public final class NodeConnection {
         this.topology = topology;
         this.observer = observer;
         this.once = killer != null;
-        this.killer = killer == null ? this::kill : killer;
+        this.killer = killer == null ? id -> {} : killer;
+        this.doubtful = dialer.doubtful(address);
     }
 
     /**
@@ -202,7 +209,7 @@ public final class NodeConnection {
      * waits for the connection.
      */
     public boolean isWritable() {
-        if (state == State.CONNECTING) {
+        if (state == State.CONNECTING || held) {
             return calls.waitingBytes() < MUCH_WAITING;
         }
         return link == null || link.isWritable();
@@ -220,14 +227,56 @@ public final class NodeConnection {
         call.deadline(now + options.replyTimeout().toNanos());
         if (closing || down) {
             call.fail(notSent());
-        } else if (state == State.READY && link != null) {
+        } else if (state == State.READY && link != null && !mustWait()) {
             calls.sent(call);
             link.send(call);
         } else if (calls.waiting() >= options.waiting()) {
             call.fail(errors.overloaded(calls.waiting()));
         } else {
             calls.wait(call);
-            connect();
+            if (state == State.READY && link != null) {
+                serveWhenSafe(link);
+            } else {
+                connect();
+            }
+        }
+    }
+
+    private boolean mustWait() {
+        return held || (doubtful.holdUp(identity) && protocol != protocol.control());
+    }
+
+    /** Sends the calls that wait, as soon as no late write of another connection can follow them. */
+    private void serveWhenSafe(NodeLink opened) {
+        if (!mustWait()) {
+            serve(opened);
+        } else if (!held) {
+            held = true;
+            CompletableFuture<?> unused = dialer.killer().round(node, protocol, doubtful).thenAccept(problem -> afterKills(opened, problem));
+        }
+    }
+
+    private void afterKills(NodeLink opened, @Nullable String problem) {
+        if (opened != link) {
+            return;
+        }
+        held = false;
+        if (problem == null || !mustWait()) {
+            serveWhenSafe(opened);
+        } else if (once || calls.unanswered() == 0) {
+            opened.lose(problem);
+        } else {
+            // The channel stays for the replies that are still to come.
+            List<Call> unsent = Stream.generate(() -> Objects.requireNonNull(calls.nextWaiting())).limit(calls.waiting()).toList();
+            unsent.forEach(call -> call.fail(problem.equals(BUSY) ? errors.busy() : errors.down(problem)));
+            resume();
+        }
+    }
+
+    /** A write may still arrive over the present channel, though its client hears of a failure. */
+    private void doubt() {
+        if (state == State.READY && pushes == null && protocol != protocol.control()) {
+            doubtful.add(identity);
         }
     }
 
@@ -255,14 +304,8 @@ public final class NodeConnection {
             }
             link = opened;
             identity = null;
-            List<ConnectionId> over = broken.all();
-            long deadline = loop.ticker().nanoTime() + options.connectTimeout().toNanos();
-            for (Call call : protocol.greet( new Greeted(opened, over))) {
-                call.deadline(deadline);
-                calls.sent(call);
-                opened.send(call);
-            }
-            calls.watchAnew();
+            Greeted greeting = new Greeted(opened);
+            protocol.greet(greeting).forEach(greeting::send);
         }
 
         @Override
@@ -273,6 +316,9 @@ public final class NodeConnection {
                 from.lose("it sent a reply that nobody asked for");
             } else if (call.isOver()) {
                 reply.release();
+                if (identity != null && !calls.hasLate()) {
+                    doubtful.remove(identity);
+                }
             } else {
                 if (call.blocksNanos() > 0) { calls.watchAnew(); // its timer would come too late for the next call
  }
@@ -304,11 +350,9 @@ public final class NodeConnection {
     /** What the node says to the greeting on one channel. */
     private final class Greeted implements NodeProtocol.Greeting {
         private final NodeLink opened;
-        private final List<ConnectionId> over;
-
-        Greeted(NodeLink opened, List<ConnectionId> over) {
+        
+        Greeted(NodeLink opened) {
             this.opened = opened;
-            this.over = over;
         }
 
         @Override
@@ -321,7 +365,19 @@ public String name() { return options.name(); }
 public long topologyVersion() { return topology.getAsLong(); }
 
 @Override
-public List<ConnectionId> broken() { return over; }
+public CompletableFuture<Long> storedVersion() { return dialer.storedVersion(); }
+
+        @Override
+        public void send(Call call) {
+            if (opened != link) {
+                call.fail(notSent());
+                return;
+            }
+            call.deadline(loop.ticker().nanoTime() + options.connectTimeout().toNanos());
+            calls.sent(call);
+            opened.send(call);
+            calls.watchAnew();
+        }
 
 @Override
 public void busy() { opened.lose(BUSY); }
@@ -336,8 +392,7 @@ public void identified(ConnectionId known) {
         @Override
         public void accepted() {
             if (opened == link && state == State.CONNECTING) {
-                broken.ended(over);
-                serve(opened);
+                serveWhenSafe(opened);
             }
         }
 
@@ -348,12 +403,12 @@ public void identified(ConnectionId known) {
     }
 
     private void serve(NodeLink opened) {
-        state = State.READY;
-        down = false; busy = false;
-        failures = 0;
-        observer.connected(node);
-        for (ConnectionId left = broken.next(); left != null; left = broken.next()) {
-            send(protocol.kill(left));
+        if (state != State.READY) {
+            state = State.READY;
+            down = false;
+            busy = false;
+            failures = 0;
+            observer.connected(node);
         }
         while (calls.waiting() > 0 && opened == link) {
             Call call = Objects.requireNonNull(calls.nextWaiting());
@@ -367,6 +422,7 @@ public void identified(ConnectionId known) {
         calls.watch();
         resume();
         run(onSettled);
+        endIfDone();
     }
 
     /** The channel broke, or was not to be had. */
@@ -374,6 +430,10 @@ public void identified(ConnectionId known) {
         closing |= once;
         if (link == gone) {
             link = null;
+        }
+        held = false;
+        if (calls.awaitsWrite()) {
+            doubt();
         }
         boolean served = state == State.READY;
         ConnectionId unsure = served && calls.unanswered() > 0 ? identity : null;
@@ -405,12 +465,10 @@ public void identified(ConnectionId known) {
         }
     }
 
-    /** Ends a broken channel at the node, so that its late bytes do nothing: now, or before this connection serves. */
+    /** Ends a broken channel at the node now, if that is possible. Nothing waits for the answer. */
     public void kill(ConnectionId id) {
         if (state == State.READY) {
             send(protocol.kill(id));
-        } else {
-            broken.add(id);
         }
     }
 
@@ -451,6 +509,9 @@ public void identified(ConnectionId known) {
 
         @Override
         public void notAnsweredInTime(Call call) {
+            if (!call.isRead()) {
+                doubt();
+            }
             call.fail(errors.unknown(SILENT));
         }
 

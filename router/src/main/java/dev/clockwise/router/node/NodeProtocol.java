@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import java.util.concurrent.CompletableFuture;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -8,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What a connection must know of the protocol that its node speaks. Safe for any thread. */
 public interface NodeProtocol {
+
+    /** Why a node that runs a script does not serve. */
+    String RUNS_SCRIPT = "it is busy running a script";
 
     /** Cuts the bytes of one channel into replies. */
     interface Replies {
@@ -32,8 +36,11 @@ public interface NodeProtocol {
         /** The version of the topology that the router serves by. */
         long topologyVersion();
 
-        /** Earlier connections that the node must end first, because their bytes may still be on the way. */
-        List<ConnectionId> broken();
+        /** Reads that version from the store itself, now. It completes in the connection's event loop. */
+        CompletableFuture<Long> storedVersion();
+
+        /** Sends one more call of the greeting. */
+        void send(Call call);
 
         /** The node knows the connection by this id. */
         void identified(ConnectionId id);
@@ -62,6 +69,12 @@ public interface NodeProtocol {
 
     /** A call that ends another connection at the node. */
     Call kill(ConnectionId id);
+
+    /** The variant for connections that carry no command on keys. Neither a fence nor a doubtful connection holds them up. */
+    NodeProtocol control();
+
+    /** Ends another connection. The result is null if that is dead, else why it may live. It fails if the node does not answer. */
+    CompletableFuture<@Nullable String> ensureDead(NodeConnection control, ConnectionId id);
 
     /** A call that asks whether the node is alive. One of the two hears the result. */
     Call check(Runnable good, Consumer<String> bad);

@@ -81,6 +81,16 @@ final class PendingCalls {
 
 
 
+    /** Whether a call has failed whose reply may still come. */
+    boolean hasLate() {
+        return !late.isEmpty();
+    }
+
+    /** Whether a write is on its way and has not failed yet. A blocking command whose client has left does not count. */
+    boolean awaitsWrite() {
+        return sent.stream().anyMatch(call -> !call.isRead() && !(call.blocksNanos() > 0 && call.isAbandoned()));
+    }
+
     /** One more waits, until its deadline at most. */
     void wait(Call call) {
         waiting.add(call);

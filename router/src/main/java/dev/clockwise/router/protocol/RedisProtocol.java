@@ -1,5 +1,7 @@
 package dev.clockwise.router.protocol;
 
+import java.util.concurrent.CompletableFuture;
+import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.ConnectionId;
 import dev.clockwise.router.node.Failure;
@@ -19,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How the router talks to a Redis server: it logs in, names the connection, ends broken ones, and reads the fence. */
+/** How the router talks to a Redis server: it logs in, names the connection, and reads the fence. */
 public enum RedisProtocol implements NodeProtocol {
     /** Version 2 of RESP. The router uses it for its own calls too. */
     RESP2,
@@ -88,8 +90,8 @@ public enum RedisProtocol implements NodeProtocol {
         }
         calls.add(step(greeting, reply -> {}, "CLIENT", "SETNAME", greeting.name()));
         calls.add(step(greeting, reply -> identify(greeting, reply), "CLIENT", "INFO"));
-        greeting.broken().forEach(id -> calls.add(step(greeting, reply -> {}, killing(id))));
-        calls.add(step(greeting, reply -> obeyFence(greeting, reply), "GET", Fence.KEY));
+        
+        calls.add(step(greeting, reply -> Fence.obey(greeting, reply), "GET", Fence.KEY));
         return calls;
     }
 
@@ -109,13 +111,34 @@ public enum RedisProtocol implements NodeProtocol {
         }
     }
 
-    private static void obeyFence(Greeting greeting, String reply) {
-        String refusal = Fence.refusal(reply, greeting.topologyVersion());
-        if (refusal == null) {
-            greeting.accepted();
-        } else {
-            greeting.refused(refusal);
-        }
+    @Override
+    public NodeProtocol control() {
+        return CONTROL;
+    }
+
+    @Override
+    public CompletableFuture<@Nullable String> ensureDead(NodeConnection control, ConnectionId id) {
+        return errorOf(control, killing(id)).<@Nullable String>thenCompose(refusal -> {
+            if (refusal.isEmpty() || refusal.startsWith("BUSY ")) {
+                return CompletableFuture.<@Nullable String>completedFuture(refusal.isEmpty() ? null : RUNS_SCRIPT);
+            }
+            // This tells whether a connection exists, and needs no rights of an admin.
+            return errorOf(control, "CLIENT", "TRACKING", "ON", "REDIRECT", Long.toString(id.id()))
+                    .<@Nullable String>thenApply(error -> error.contains("does not exist") ? null
+                            : "its connection " + id.id() + " may still deliver an old write, and CLIENT KILL answered "
+                                    + Failure.shown(refusal) + "; allow +client|kill");
+        });
+    }
+
+    /** The error with which a node answers; empty if its answer is no error. */
+    private static CompletableFuture<String> errorOf(NodeConnection connection, String... words) {
+        return Ask.send(connection, words).thenApply(reply -> "").exceptionally(problem -> {
+            Ask.Failed failed = Ask.Failed.of(problem);
+            if (!failed.wasAnswered()) {
+                throw failed;
+            }
+            return failed.error();
+        });
     }
 
     @Override
@@ -140,7 +163,7 @@ public enum RedisProtocol implements NodeProtocol {
     }
 
     /** A step that a busy node does not carry out. Then the greeting begins again later. */
-    private static Call step(Greeting greeting, Consumer<String> then, String... words) {
+    static Call step(Greeting greeting, Consumer<String> then, String... words) {
         return call(reply -> {
             if (reply.startsWith(BUSY)) {
                 greeting.busy();

@@ -30,6 +30,9 @@ public final class RedisClient extends ClientSession {
     /** A request that waits until all before it have their replies. */
     private @Nullable Request waiting;
 
+    /** The epoch by which its last message went to a node; -1 before the first. */
+    long publishedBy = -1;
+
     RedisClient(RedisCommands commands, Limits limits, ReplySink sink) {
         super(commands.loop, commands.clients, commands.memory, commands.admission.rate(), sink);
         this.commands = commands;

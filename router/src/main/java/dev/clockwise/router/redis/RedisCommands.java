@@ -38,14 +38,16 @@ public final class RedisCommands {
 
     private final Set<RedisClient> here = new LinkedHashSet<>();
     private final LearnedCommands learned;
+    private final Scripts scripts;
     private final LocalCommands local;
     private final KeyListing listing;
     private final SubscriptionHub hub;
 
-    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Clients<RedisClient> clients, Admission admission, ClientMemory.Budget budget) {
+    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Scripts scripts, Clients<RedisClient> clients, Admission admission, ClientMemory.Budget budget) {
         this.loop = loop;
         this.planner = planner;
         this.learned = learned;
+        this.scripts = scripts;
         this.clients = clients;
         this.admission = admission;
         this.memory = new ClientMemory(budget, loop, here);
@@ -79,15 +81,16 @@ public final class RedisCommands {
 
     /** Serves a request and releases it. Returns false and leaves it alone if it must wait for the client's earlier replies. */
     boolean serve(RedisClient client, Request request) {
+        RoutingTable table = loop.table();
         CommandSpec found = learned.table().find(request);
-        if (found != null && client.inFlight() > 0 && !client.transaction().isOpen() && isServedAlone(found, request)) {
+        if (found != null && client.inFlight() > 0 && !client.transaction().isOpen() && isServedAlone(client, table, found, request)) {
             return false;
         }
         PendingReply pending = client.nextReply();
         Node owner = null;
         try {
             CommandSpec spec = allowed(client, found, request);
-            RoutingTable table = loop.table();
+            
             if (spec.treatment(request) == Treatment.KEYED && !client.transaction().isOpen()) {
                 owner = planner.onlyOwner(table, spec, request);
             }
@@ -110,9 +113,10 @@ public final class RedisCommands {
     }
 
     /** Whether a command changes the connection, or goes another way than the commands before it. */
-    private static boolean isServedAlone(CommandSpec spec, Request request) {
+    private static boolean isServedAlone(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
         return switch (spec.treatment(request)) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
+            case CHANNEL -> client.publishedBy >= 0 && client.publishedBy != table.topology().epoch();
             case LOCAL -> spec.name().equals("hello") || spec.name().equals("auth") || spec.name().equals("reset");
             default -> false;
         };
@@ -144,8 +148,17 @@ public final class RedisCommands {
     private void dispatch(RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
         boolean queued = client.transaction().isOpen() && !LocalCommands.isEnd(spec);
         switch (queued ? Treatment.TRANSACTION : spec.treatment(request)) {
-            case KEYED, SPLIT, CHANNEL, ANY -> send(client, spec, planner.plan(table, spec, request), pending);
+            case CHANNEL -> {
+                client.publishedBy = table.topology().epoch();
+                send(client, spec, planner.plan(table, spec, request), pending);
+            }
+            case KEYED, SPLIT, ANY -> send(client, spec, planner.plan(table, spec, request), pending);
             case EVERY -> {
+                if (spec.name().equals("script|load")) {
+                    scripts.remember(request.argument(2));
+                } else if (spec.name().equals("script|flush")) {
+                    scripts.forgetAll();
+                }
                 switch (spec.name()) {
                     case "keys" -> listing.keys(client, table, request, pending);
                     case "randomkey" -> listing.randomKey(client, table, pending);

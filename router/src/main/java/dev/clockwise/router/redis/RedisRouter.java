@@ -21,6 +21,7 @@ public final class RedisRouter implements AutoCloseable {
     private final KeyPolicy policy;
     private final Fleet fleet;
     private final LearnedCommands learned;
+    private final Scripts scripts;
     private final Clients<RedisClient> clients = new Clients<>();
 
     /**
@@ -34,6 +35,8 @@ public final class RedisRouter implements AutoCloseable {
         policy = standIns;
         fleet = Fleet.start(source, environment, RedisProtocol.RESP2, options, standIns);
         learned = LearnedCommands.learning(fleet.loops().get(0));
+        scripts = new Scripts(fleet.loops().get(0), fleet.table());
+        fleet.loops().get(0).watch(scripts);
     }
 
     /**
@@ -42,7 +45,7 @@ public final class RedisRouter implements AutoCloseable {
      * @param memory what the clients of all loops may make the router hold
      */
     public RedisCommands commands(FleetLoop loop, Admission admission, ClientMemory.Budget memory) {
-        return new RedisCommands(loop, new Planner(loop, policy, admission.together()), learned, clients, admission, memory);
+        return new RedisCommands(loop, new Planner(loop, policy, admission.together()), learned, scripts, clients, admission, memory);
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */

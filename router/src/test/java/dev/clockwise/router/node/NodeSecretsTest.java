@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +55,8 @@ class NodeSecretsTest {
 
 @Override public long topologyVersion() { return 1; }
 
-@Override public List<ConnectionId> broken() { return List.of(); }
+@Override public CompletableFuture<Long> storedVersion() { return new CompletableFuture<>(); }
+@Override public void send(Call call) {}
 
 @Override public void busy() {}
 

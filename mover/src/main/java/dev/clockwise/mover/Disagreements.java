@@ -1,0 +1,56 @@
+package dev.clockwise.mover;
+
+import java.util.List;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.function.Consumer;
+import dev.clockwise.Node;
+/** Compares the nameplates at a node, and tells once of each router that places keys otherwise. Used in one event loop. */
+final class Disagreements {
+    /** Routers take a change at different moments. After so many seconds it is a fault. */
+    static final int LONG_SECONDS = 30;
+
+    private static final int MOST = 10_000;
+
+    private record Pair(long ownEpoch, String router, long epoch) {}
+
+    private final String self;
+    private final Consumer<String> log;
+    private final Map<Pair, Long> firstSeen = new HashMap<>();
+    private final Set<Pair> told = new HashSet<>();
+
+    Disagreements(String self, Consumer<String> log) {
+        this.self = self;
+        this.log = log;
+    }
+
+    /** Looks at all plates of one node, this router's among them. */
+    void look(Node node, List<Nameplate> all, long second) {
+        List<Nameplate> plates = all.stream().filter(plate -> !plate.serves().equals(Nameplate.UNTOLD) && !plate.serves().equals(Nameplate.CHANGING)).toList();
+        List<Nameplate> own = plates.stream().filter(plate -> plate.router().equals(self)).toList();
+        if (own.isEmpty()) {
+            return;
+        }
+        if (firstSeen.size() > MOST) {
+            firstSeen.clear();
+            told.clear();
+        }
+        long epoch = own.get(0).epoch();
+        for (Nameplate other : plates) {
+            if (own.stream().anyMatch(plate -> plate.epoch() == other.epoch() && plate.serves().equals(other.serves()))) {
+                continue;
+            }
+            Pair pair = new Pair(epoch, other.router(), other.epoch());
+            long seconds = second - firstSeen.computeIfAbsent(pair, absent -> second);
+            if ((other.epoch() == epoch || seconds >= LONG_SECONDS) && told.add(pair)) {
+                String what = other.epoch() == epoch
+                        ? "serves another topology under the same epoch " + epoch
+                        : "has served epoch " + other.epoch() + " for " + seconds + " s, while this router serves epoch " + epoch;
+                log.accept("router " + other.router() + " at node " + node.quotedId() + " " + what
+                        + ": clients may miss each other's writes; give all routers the same topology, with a higher epoch");
+            }
+        }
+    }
+}

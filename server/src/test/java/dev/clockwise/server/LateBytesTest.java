@@ -1,0 +1,165 @@
+package dev.clockwise.server;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.time.Duration;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.Fault;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.net.Socket;
+import java.net.InetAddress;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+/** A write with an unknown outcome never undoes a later write. */
+@Tag("every-redis")
+class LateBytesTest {
+    private static final String OK = "+OK\r\n";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final RedisServer node = RedisServer.start();
+    private final Talk direct = node.connect();
+    private final FaultProxy network = FaultProxy.start(node.port());
+    private final List<Talk> clients = new ArrayList<>();
+
+    LateBytesTest() throws IOException, InterruptedException {}
+
+    @AfterEach
+    void stop() throws IOException {
+        for (Talk client : clients) {
+            client.close();
+        }
+        network.close();
+        direct.close();
+        node.close();
+    }
+
+    private TestFleet fleet() throws IOException {
+        return TestFleet.of(folder, List.of(network.port()), options -> options.withChecks(new Checks(null, 2, 2)));
+    }
+
+    private Talk client(TestFleet fleet) throws IOException {
+        Talk client = fleet.talk();
+        clients.add(client);
+        return client;
+    }
+
+    private static String read(Talk client) throws IOException {
+        return new String(client.read(), StandardCharsets.UTF_8);
+    }
+
+    private Talk transaction(TestFleet fleet, String value) throws IOException {
+        Talk client = client(fleet);
+        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        assertThat(client.ask("SET k " + value)).isEqualTo("+QUEUED\r\n");
+        return client;
+    }
+
+    private List<Talk> stranded(TestFleet fleet, int count) throws IOException {
+        List<Talk> old = new ArrayList<>();
+        while (old.size() < count) {
+            old.add(transaction(fleet, "old"));
+        }
+        network.afflictPresent(Fault.DEAF);
+        return old;
+    }
+
+    private static void executeInVain(List<Talk> old) throws IOException {
+        for (Talk client : old) {
+            client.send("EXEC");
+        }
+        for (Talk client : old) {
+            assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN");
+        }
+    }
+
+    private void lateBytesChangeNothing() throws IOException {
+        assertThat(direct.ask("CLIENT LIST")).as("old transactions at the node").doesNotContain(" multi=1 ");
+        network.become(Fault.NONE);
+        assertThat(direct.ask("GET k")).contains("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void fortyTransactionsArriveAfterANewerWrite(int version) throws Exception {
+        try (TestFleet fleet = fleet()) {
+            executeInVain(stranded(fleet, 40));
+            Talk client = client(fleet);
+            client.ask("HELLO " + version);
+            await().until(() -> client.ask("SET k new").equals(OK));
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void anOpenTransactionOfAnotherEventLoopWaitsToo() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            List<Talk> old = stranded(fleet, 1);
+            Talk client = transaction(fleet, "new");
+            executeInVain(old);
+            assertThat(client.ask("EXEC")).isEqualTo("*1\r\n" + OK);
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void aWriteTimesOutOnAConnectionThatStillBringsReplies() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            Talk slow = client(fleet);
+            assertThat(slow.ask("SETRANGE big 3000000 x")).startsWith(":");
+            String id = direct.ask("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
+            assertThat(id).startsWith("\nid=");
+            network.afflictPresent(Fault.slow(Duration.ofMillis(100), 1 << 30));
+            slow.send("GETSET", "big", "old");
+            assertThat(read(slow)).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(transaction(fleet, "new").ask("EXEC")).isEqualTo("*1\r\n" + OK);
+            assertThat(direct.ask("CLIENT LIST")).doesNotContain(id);
+        }
+    }
+
+    private void forbidKill() throws IOException {
+        assertThat(direct.ask("ACL SETUSER default -client +client|info +client|setname +client|list +client|tracking")).isEqualTo(OK);
+    }
+
+    @Test
+    void aNodeThatRefusesTheKillServesOnlyWhenTheConnectionIsGone() throws Exception {
+        forbidKill();
+        try (TestFleet fleet = fleet()) {
+            executeInVain(stranded(fleet, 1));
+            Talk client = client(fleet);
+            client.ask("HELLO 3");
+            assertThat(client.ask("SET k new")).startsWith("-NODEDOWN").contains("+client|kill");
+            network.become(Fault.NONE);
+            await().until(() -> client.ask("SET k new").equals(OK));
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void aClientThatLeavesWhileBlockedStallsNobody() throws Exception {
+        forbidKill();
+        try (TestFleet fleet = fleet()) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
+            socket.setSoLinger(true, 0);
+            try (Talk blocked = new Talk(socket)) {
+                blocked.send("BLPOP", "q", "0");
+                await().until(() -> direct.ask("CLIENT LIST").contains("cmd=blpop"));
+                network.afflictPresent(Fault.DEAF);
+            }
+            await().until(() -> fleet.listener().clients().all().isEmpty());
+            assertThat(transaction(fleet, "new").ask("EXEC")).isEqualTo("*1\r\n" + OK);
+        }
+    }
+}
