@@ -26,6 +26,7 @@
     <module>dialects</module>
     <module>topology</module>
     <module>imports</module>
+    <module>spymemcached</module>
     <module>wire</module>
     <module>router</module>
     <module>mover</module>
