@@ -47,6 +47,14 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
+      <artifactId>netty-codec-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
       <artifactId>netty-common</artifactId>
     </dependency>
     <dependency>
@@ -154,9 +162,8 @@
                 <bundledSignature>jdk-system-out</bundledSignature>
               </bundledSignatures>
               <excludes combine.children="append">
-                <!-- The JDK's HTTP server is of its supported module jdk.httpserver, but not of java.*: only this class uses it. -->
-                <exclude>dev/clockwise/server/admin/Admin.class</exclude>
-                <exclude>dev/clockwise/server/admin/Admin$*.class</exclude>
+                <!-- Only the supported module jdk.management tells the limit of open files. -->
+                <exclude>dev/clockwise/server/OpenFiles.class</exclude>
               </excludes>
             </configuration>
           </plugin>

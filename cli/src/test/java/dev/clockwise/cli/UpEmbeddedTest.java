@@ -1,5 +1,7 @@
 package dev.clockwise.cli;
 
+import java.net.Socket;
+import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.RedisServer;
@@ -61,11 +63,15 @@ class UpEmbeddedTest {
 
     /** Connects to the port in the next line that begins so. */
     private static Talk connect(Process up, String beginning) throws IOException {
+        return new Talk(port(up, beginning));
+    }
+
+    private static int port(Process up, String beginning) throws IOException {
         BufferedReader out = up.inputReader(StandardCharsets.UTF_8);
         List<String> others = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.startsWith(beginning)) {
-                return new Talk(Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1")));
+                return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
             }
             others.add(line);
         }
@@ -113,10 +119,14 @@ class UpEmbeddedTest {
         Path topology = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: embedded }]");
         Path document = Files.writeString(
                 folder.resolve("server.yaml"),
-                "clockwise: 1\nadmin: off\ndrain: 60s\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: t.yaml }]");
+                "clockwise: 1\nadmin: { address: '127.0.0.1:0' }\ndrain: 60s\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: t.yaml }]");
         Process up = up("-c", document.toString());
         try (Talk client = connect(up, "serving");
                 Talk node = new Talk(Integer.parseInt(Files.readString(topology).replaceFirst("(?s).*\\.1:(\\d+).*", "$1")))) {
+            try (Socket admin = new Socket(InetAddress.getLoopbackAddress(), port(up, "admin"))) {
+                admin.getOutputStream().write("POST /page/run?scene=miss HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                assertThat(admin.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 200");
+            }
             client.send("BLPOP", "list", "0");
             while (!node.ask("INFO clients").contains("blocked_clients:1")) {
                 TimeUnit.MILLISECONDS.sleep(10);

@@ -34,6 +34,10 @@ public final class LocalRedis implements AutoCloseable {
     /* The log tells that this very process listens, also with a password or TLS. Each line begins with the process id. */
     private static final Pattern READY = Pattern.compile("^(\\d+):.* Ready to accept connections");
 
+    /** With these commands, any user of this machine could run code as our user. Redis 7 forbids that by itself. */
+    private static final List<String> BEFORE_7 =
+            List.of("--user default on nopass ~* &* +@all -acl -module -debug -config +config|get".split(" ", -1));
+
     private final Watchdog watchdog;
     private final ProcessHandle process;
     private final int port;
@@ -88,6 +92,22 @@ public final class LocalRedis implements AutoCloseable {
             watchdog.close();
             throw failure;
         }
+    }
+
+    /**
+     * Like {@link #start(String...)}, but clients without a password cannot load modules or choose where files are written.
+     *
+     * @param options as on the command line of {@code redis-server}
+     * @return the running server
+     * @throws IOException when it does not start
+     * @throws InterruptedException when the calling thread is interrupted
+     */
+    public static LocalRedis startRestricted(String... options) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of(options));
+        if (!RedisBinary.chosen().isAtLeast(7, 0)) {
+            all.addAll(BEFORE_7);
+        }
+        return start(all.toArray(String[]::new));
     }
 
     private static ProcessHandle awaitReady(Watchdog watchdog) throws IOException, InterruptedException {

@@ -1,5 +1,7 @@
 package dev.clockwise.server;
 
+import dev.clockwise.router.node.Descriptors;
+import dev.clockwise.server.front.ClientFilter;
 import dev.clockwise.mover.Nameplates;
 import dev.clockwise.mover.OldValueWatch;
 import dev.clockwise.mover.OldValues;
@@ -60,6 +62,9 @@ public final class RedisListener implements AutoCloseable {
         mostClients = options.front().limits().clients();
         acceptor = new ClientAcceptor(
                 router, options.front(), threads.background().passwords());
+        Descriptors descriptors = threads.loops().descriptors();
+        int loops = router.fleet().loops().size();
+        descriptors.keep(() -> OpenFiles.forNodes(router.fleet().table().topology().nodes().size(), loops));
         ServerBootstrap bootstrap = new ServerBootstrap();
         threads.loops().keepAlive(bootstrap);
         ChannelFuture bound = bootstrap
@@ -69,6 +74,7 @@ public final class RedisListener implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNREAD_REPLIES)
+                .handler(new ClientFilter(options.front(), descriptors, acceptor.refusals()))
                 .childHandler(acceptor)
                 .bind(options.address())
                 .awaitUninterruptibly();

@@ -18,7 +18,7 @@ record Threads(EventLoops loops, Background background) implements AutoCloseable
 
     /** So many event loops, and what they need. */
     static Threads start(int loops) {
-        return new Threads(EventLoops.start("clockwise", loops), new Background());
+        return new Threads(EventLoops.start("clockwise", loops, OpenFiles.left(loops)), new Background());
     }
 
     /** Waits until something is so, or so long. */

@@ -29,7 +29,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",
-                        "com.sun.net.httpserver",
+                        "com.sun.management",
                         "io.netty..",
                         "io.prometheus..",
                         "java.io",
@@ -67,7 +67,7 @@ class ArchitectureTest extends ModuleArchitecture {
         noClasses()
                 .that(not(resideInAnyPackage("dev.clockwise.server.admin")))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage("com.sun.net.httpserver", "io.prometheus.."))
+                .dependOnClassesThat(resideInAnyPackage("io.netty.handler.codec.http", "io.prometheus.."))
                 .check(classes);
     }
 }

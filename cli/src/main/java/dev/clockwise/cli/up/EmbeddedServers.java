@@ -3,7 +3,6 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.local.RedisBinary;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +25,6 @@ final class EmbeddedServers implements AutoCloseable {
 
     /** Each server is a process of some megabytes. A slip in a document must not start thousands. */
     static final int MOST = 64;
-
-    /** With these commands, any user of this machine could run code as our user. Redis 7 forbids that by itself. */
-    private static final String[] BEFORE_7 =
-            "--user default on nopass ~* &* +@all -module -debug -config +config|get".split(" ", -1);
 
     private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
 
@@ -86,7 +81,7 @@ final class EmbeddedServers implements AutoCloseable {
 
     private String start() throws IOException, InterruptedException {
         while (true) {
-            LocalRedis server = RedisBinary.chosen().isAtLeast(7, 0) ? LocalRedis.start() : LocalRedis.start(BEFORE_7);
+            LocalRedis server = LocalRedis.startRestricted();
             String address = "redis://" + LocalRedis.HOST + ":" + server.port();
             if (byAddress.putIfAbsent(address, server) == null) {
                 return address;

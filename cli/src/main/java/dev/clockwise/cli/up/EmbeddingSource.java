@@ -66,6 +66,11 @@ final class EmbeddingSource implements TopologySource {
         return servers.has(node);
     }
 
+    /** Whether a source has started the server of any of its nodes. */
+    static boolean hasServers(TopologySource source) {
+        return source instanceof EmbeddingSource own && source.current().topology().nodes().stream().anyMatch(own::started);
+    }
+
     private void found(Revision revision) {
         if (EmbeddedServers.areWantedBy(revision.topology())) {
             // The file's thread calls this, and it must not wait for a proposal.

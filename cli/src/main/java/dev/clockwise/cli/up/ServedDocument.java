@@ -67,7 +67,8 @@ final class ServedDocument {
                             server.clusters().stream()
                                     .map(Server.RunningCluster::listener)
                                     .toList(),
-                            Version.NUMBER));
+                            Version.NUMBER),
+ server.clusters().stream().map(Server.RunningCluster::source).anyMatch(EmbeddingSource::hasServers));
         } catch (IOException e) {
             throw new Fault(e.getMessage() + " (admin of " + file + "), or admin: off; nothing was started", e);
         }

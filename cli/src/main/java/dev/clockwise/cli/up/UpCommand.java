@@ -175,9 +175,8 @@ public final class UpCommand implements Callable<Integer> {
         if (options == null) {
             return null;
         }
-        boolean ownServers = source instanceof EmbeddingSource own && source.current().topology().nodes().stream().anyMatch(own::started);
         try {
-            return Admin.start(options, Served.by(List.of(listener), Version.NUMBER), ownServers);
+            return Admin.start(options, Served.by(List.of(listener), Version.NUMBER), EmbeddingSource.hasServers(source));
         } catch (IOException e) {
             throw new Fault(e.getMessage() + " (--admin-port 0), or --admin-port off; nothing was started", e);
         }

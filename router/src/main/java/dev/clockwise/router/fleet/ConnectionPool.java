@@ -39,7 +39,7 @@ public final class ConnectionPool {
                 return connection;
             }
         }
-        return loop.exclusive(node, protocol);
+        return loop.exclusive(node, protocol).forClient();
     }
 
     /** Takes a connection back. It must have all its replies, and no state at the node. */

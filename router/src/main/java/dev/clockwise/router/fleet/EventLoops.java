@@ -1,5 +1,6 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
 import io.netty.bootstrap.Bootstrap;
@@ -57,9 +58,11 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     private final EventLoopGroup group;
     private final boolean epoll;
+    private final Descriptors descriptors;
  private final AddressResolverGroup<InetSocketAddress> names;
 
-    private EventLoops(EventLoopGroup group, boolean epoll) {
+    private EventLoops(EventLoopGroup group, boolean epoll, Descriptors descriptors) {
+        this.descriptors = descriptors;
         this.group = group;
         this.epoll = epoll;
  this.names = new DnsAddressResolverGroup(new DnsNameResolverBuilder().datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class).ttl(0, NAMES_SECONDS).negativeTtl(0));
@@ -71,10 +74,20 @@ public final class EventLoops implements Environment, AutoCloseable {
      * @param name what their threads are called, with a number
      */
     public static EventLoops start(String name, int threads) {
+        return start(name, threads, Descriptors.unlimited());
+    }
+
+    /** The same, with a bound on the file descriptors of clients. */
+    public static EventLoops start(String name, int threads, Descriptors descriptors) {
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new EventLoops(
-                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers), epoll);
+                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers), epoll, descriptors);
+    }
+
+    @Override
+    public Descriptors descriptors() {
+        return descriptors;
     }
 
     /** The loops, as Netty has them. */

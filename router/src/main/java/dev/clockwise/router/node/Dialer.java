@@ -85,19 +85,31 @@ public final class Dialer {
         return options;
     }
 
-    /** Begins to connect to an address, whose name is resolved now; the listener hears how it goes on. */
-    void dial(NodeAddress address, NodeProtocol protocol, NodeLink.Listener listener) {
+    /**
+     * Begins to connect to an address, whose name is resolved now; the listener hears how it goes on.
+     *
+     * @param forClient whether it needs one of the {@link Descriptors} of clients
+     */
+    void dial(NodeAddress address, NodeProtocol protocol, NodeLink.Listener listener, boolean forClient) {
         NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), loop.ticker());
         // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
         // that socket's events, which this turn of the loop still holds.
-        loop.execute(() -> connect(address, link));
+        loop.execute(() -> connect(address, link, forClient));
     }
 
-    private void connect(NodeAddress address, NodeLink link) {
+    private void connect(NodeAddress address, NodeLink link, boolean forClient) {
+        if (forClient && !environment.descriptors().takeForConnection()) {
+            link.lose(Descriptors.NONE_LEFT);
+            return;
+        }
         ChannelFuture connecting = environment.connect(loop, address, options.connectTimeout(), address.tls() ? new Secured(address, link) : link);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 link.lose(NodeLink.words(done.cause()));
+            }
+            if (forClient) {
+                Future<?> over = done.isSuccess() ? connecting.channel().closeFuture() : done;
+                Future<?> unusedEnd = over.addListener(closed -> environment.descriptors().giveBack());
             }
         });
         

@@ -19,6 +19,11 @@ public interface Environment {
     /** Chance, for the calling thread. */
     RandomGenerator random();
 
+    /** The file descriptors that clients may use. */
+    default Descriptors descriptors() {
+        return Descriptors.unlimited();
+    }
+
     /** Begins to open a channel to a node, in one of the loops. It fails when the timeout is over. */
     ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler);
 }

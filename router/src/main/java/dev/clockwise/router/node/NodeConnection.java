@@ -92,6 +92,8 @@ public final class NodeConnection {
     /** Whether calls wait for a round of the {@link Killer}. */
     private boolean held;
 
+    private boolean forClient;
+
     private NodeConnection(
             Node node,
             NodeProtocol protocol,
@@ -148,6 +150,12 @@ public final class NodeConnection {
     /** From now on somebody hears what the node sends that is no reply; before, that was passed over. */
     public void listen(PushListener listener) {
         pushes = listener;
+    }
+
+    /** Counts this new connection among the {@link Descriptors} of clients. */
+    public NodeConnection forClient() {
+        forClient = true;
+        return this;
     }
 
     /** The node at the other end. */
@@ -290,7 +298,7 @@ public final class NodeConnection {
             reconnect = null;
         }
         state = State.CONNECTING;
-        dialer.dial(address, protocol, events);
+        dialer.dial(address, protocol, events, forClient);
     }
 
     /** What happens to the channel to the node. */

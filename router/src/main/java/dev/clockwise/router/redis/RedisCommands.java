@@ -196,7 +196,7 @@ public final class RedisCommands {
         JoinedReply joined = new JoinedReply(pending, replies -> ReplyJoins.join(spec, plan, replies, client), plan.parts().size());
         for (int i = 0; i < plan.parts().size(); i++) {
             Plan.Part part = plan.parts().get(i);
-            NodeConnection connection = loop.exclusive(part.node(), RedisProtocol.CONTROL);
+            NodeConnection connection = loop.exclusive(part.node(), RedisProtocol.CONTROL).forClient();
             connection.send(joined.call(i, part.frame(), false).countedAs(spec.kind()));
             connection.close();
         }

@@ -1,14 +1,24 @@
 package dev.clockwise.server.admin;
 
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.buffer.Unpooled;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Objects;
+import dev.clockwise.server.OpenFiles;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
-import dev.clockwise.server.ListenRefusal;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
@@ -18,21 +28,16 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLParameters;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers operators over HTTP, and serves the page. It changes nothing in the router or its nodes. Each connection has a thread of its own, so a slow
- * reader delays nobody. Operators and the page have a {@link Lane} each, so neither waits for the other. Safe for any thread.
+ * Answers operators over HTTP, and serves the page. It changes nothing in the router or its nodes. 
+ * Operators and the page have a {@link Lane} each, so neither waits for the other. Safe for any thread.
  */
 public final class Admin implements AutoCloseable {
 
@@ -40,9 +45,6 @@ public final class Admin implements AutoCloseable {
 
     /** So many answers for operators are made at a time. */
     private static final int AT_ONCE = 2;
-
-    /** So many connections are served at a time: a thread waits for what each asks, and until it takes the answer. */
-    private static final int CONNECTIONS = 64;
 
     /** So many requests of the page may wait. A browser sends six at a time. */
     private static final int PAGE_REQUESTS = 16;
@@ -53,20 +55,7 @@ public final class Admin implements AutoCloseable {
     /** The only path that takes a POST. */
     private static final String RUN = "/page/run";
 
-    private static final int BACKLOG = 16;
-
     private static final Pattern TAKES_GZIP = Pattern.compile("\\bgzip(,|$)");
-
-    // The JDK's server reads these once, when its first class is loaded.
-    static {
-        configure("sun.net.httpserver.nodelay", "true"); // small answers would wait 40 ms
-        configure("sun.net.httpserver.maxReqTime", "5"); // seconds until a request is there, in all
-        configure("sun.net.httpserver.maxRspTime", "30"); // seconds until its answer is taken
-        configure("sun.net.httpserver.idleInterval", "30");
-        configure("sun.net.httpserver.maxIdleConnections", "16");
-        configure("sun.net.httpserver.drainAmount", "0"); // bodies are not read
-        configure("jdk.httpserver.maxConnections", Integer.toString(CONNECTIONS));
-    }
 
     private final Map<String, Page> pages = new TreeMap<>();
 
@@ -75,9 +64,8 @@ public final class Admin implements AutoCloseable {
 
     private final LessonRedis lessonRedis = new LessonRedis();
     private final Gate gate;
-    private final HttpServer server;
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            0, CONNECTIONS, 30, SECONDS, new SynchronousQueue<>(), new DefaultThreadFactory("clockwise-admin", true));
+    private final int connections = OpenFiles.forAdmin();
+    private final HttpListener listener;
     private final ScheduledExecutorService looks =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-admin-files", true));
     private final RouterMetrics metrics;
@@ -87,13 +75,10 @@ public final class Admin implements AutoCloseable {
         TlsFiles tls = options.tls();
         scheme = tls == null ? "http" : "https";
         gate = new Gate(options.token());
-        server = bound(options.address(), tls);
         metrics = new RouterMetrics(served);
         addOperators(served);
         addPage(served, options.token() != null, mayStartRedis);
-        server.setExecutor(threads);
-        var unused = server.createContext("/", this::serve);
-        server.start();
+        listener = new HttpListener(options, connections, this::serve);
         if (tls != null) {
             ScheduledFuture<?> unusedLooks = looks.scheduleWithFixedDelay(
                     tls::refresh, TlsFiles.SECONDS_BETWEEN_LOOKS, TlsFiles.SECONDS_BETWEEN_LOOKS, SECONDS);
@@ -101,7 +86,7 @@ public final class Admin implements AutoCloseable {
     }
 
     private void addOperators(Served served) {
-        Lane lane = new Lane(AT_ONCE, CONNECTIONS);
+        Lane lane = new Lane(AT_ONCE, connections);
         pages.put("/health", lane.of(new HealthPage(served)));
         pages.put("/ready", lane.of(new ReadyPage(served)));
         pages.put(
@@ -120,7 +105,7 @@ public final class Admin implements AutoCloseable {
                     "/page/" + name,
                     Answer.text(PageFiles.type(name), PageFiles.read(name)).withGzip());
         }
-        Lane lane = new Lane(1, PAGE_REQUESTS);
+        Lane lane = new Lane(1, Math.min(PAGE_REQUESTS, connections / 2));
         Map<String, Page> facts = Map.of(
                 "/page/keys",
                 LessonPages::keys,
@@ -137,7 +122,7 @@ public final class Admin implements AutoCloseable {
         facts.forEach((path, page) ->
                 pages.put(path, lane.of(query -> page.answer(query).withGzip())));
         if (mayStartRedis) {
-            pages.put(RUN, new Lane(1, RUNS).of(query -> LessonPages.run(query, lessonRedis).withGzip()));
+            pages.put(RUN, new Lane(1, Math.min(RUNS, connections / 4)).of(query -> LessonPages.run(query, lessonRedis).withGzip()));
         }
     }
 
@@ -159,57 +144,39 @@ public final class Admin implements AutoCloseable {
         return new Admin(options, served, mayStartRedis);
     }
 
-    private static void configure(String property, String value) {
-        if (System.getProperty(property) == null) {
-            System.setProperty(property, value);
-        }
-    }
-
-    private static HttpServer bound(InetSocketAddress address, @Nullable TlsFiles tls) throws IOException {
+    private FullHttpResponse serve(HttpRequest request) {
+        Answer answer;
         try {
-            if (tls == null) {
-                return HttpServer.create(address, BACKLOG);
-            }
-            HttpsServer server = HttpsServer.create(address, BACKLOG);
-            server.setHttpsConfigurator(new HttpsConfigurator(tls.context()) {
-                @Override
-                public void configure(HttpsParameters parameters) {
-                    SSLParameters modern = getSSLContext().getDefaultSSLParameters();
-                    modern.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-                    parameters.setSSLParameters(modern);
-                }
-            });
-            return server;
-        } catch (IOException e) {
-            throw new IOException("the admin " + new ListenRefusal(address, e), e);
+            answer = request.decoderResult().isSuccess() ? answer(request) : unreadable(request.decoderResult().cause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            answer = Answer.error(503, "it is about to end");
+        } catch (URISyntaxException e) {
+            answer = unreadable(e);
+        } catch (BadQueryException e) {
+            answer = Answer.error(400, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("a fault of the admin at {}", new QueryStringDecoder(request.uri()).rawPath(), e);
+            answer = Answer.error(500, "a fault of the admin, which its log tells");
         }
+        return response(request, answer);
     }
 
-    private void serve(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Answer answer;
-            try {
-                answer = answer(exchange);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                answer = Answer.error(503, "it is about to end");
-            } catch (BadQueryException e) {
-                answer = Answer.error(400, String.valueOf(e.getMessage()));
-            } catch (RuntimeException e) {
-                LOG.error("a fault of the admin at {}", exchange.getRequestURI().getPath(), e);
-                answer = Answer.error(500, "a fault of the admin, which its log tells");
-            }
-            send(exchange, answer);
-        }
+    private static Answer unreadable(Throwable why) {
+        Answer answer = why instanceof TooLongHttpLineException
+                ? Answer.error(414, "what is asked for must have at most " + HttpListener.LONGEST_LINE + " characters")
+                : Answer.error(400, "the request must be valid HTTP, with at most " + HttpListener.LONGEST_HEADERS + " bytes of headers");
+        return answer.with("Connection", "close");
     }
 
-    private Answer answer(HttpExchange exchange) throws InterruptedException {
-        String query = exchange.getRequestURI().getRawQuery();
-        String path = exchange.getRequestURI().getPath();
+    private Answer answer(HttpRequest request) throws InterruptedException, URISyntaxException {
+        URI target = new URI(request.uri());
+        String query = target.getRawQuery();
+        String path = Objects.requireNonNullElse(target.getPath(), "");
         Answer file = files.get(path);
         Page page = pages.get(path);
         List<String> methods = page != null && path.equals(RUN) ? List.of("POST") : List.of("GET", "HEAD");
-        Answer refusal = gate.refuse(exchange, file != null, methods);
+        Answer refusal = gate.refuse(request, file != null, methods);
         if (refusal != null) {
             return refusal;
         }
@@ -222,38 +189,39 @@ public final class Admin implements AutoCloseable {
         return page.answer(Query.parse(query == null ? "" : query));
     }
 
-    private static void send(HttpExchange exchange, Answer answer) throws IOException {
-        Headers asked = exchange.getRequestHeaders();
-        Headers headers = exchange.getResponseHeaders();
+    private static FullHttpResponse response(HttpRequest request, Answer answer) {
+        HttpHeaders asked = request.headers();
+        HttpHeaders headers = new DefaultHttpHeaders();
         headers.set("Content-Type", answer.type());
         headers.set("Cache-Control", "no-store");
         headers.set("X-Content-Type-Options", "nosniff");
         headers.set("Content-Security-Policy", PageFiles.POLICY);
         answer.headers().forEach(headers::set);
-        if (asked.containsKey("Content-Length") || asked.containsKey("Transfer-Encoding")) {
-            headers.set("Connection", "close"); // its body stays unread
+        boolean hasBody = asked.contains("Content-Length") || asked.contains("Transfer-Encoding");
+        if (hasBody || !HttpUtil.isKeepAlive(request) || !request.protocolVersion().isKeepAliveDefault()) {
+            headers.set("Connection", "close");
         }
         byte[] body = answer.body();
         byte[] gzip = answer.gzip();
         if (gzip != null
                 && TAKES_GZIP
-                        .matcher(String.valueOf(asked.getFirst("Accept-Encoding")))
+                        .matcher(String.valueOf(asked.get("Accept-Encoding")))
                         .find()) {
             headers.set("Content-Encoding", "gzip");
             body = gzip;
         }
-        if (exchange.getRequestMethod().equals("HEAD")) {
-            headers.set("Content-Length", Integer.toString(body.length));
-            exchange.sendResponseHeaders(answer.status(), -1);
-        } else {
-            exchange.sendResponseHeaders(answer.status(), body.length);
-            exchange.getResponseBody().write(body);
-        }
+        headers.setInt("Content-Length", body.length);
+        return new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.valueOf(answer.status()),
+                request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body),
+                headers,
+                EmptyHttpHeaders.INSTANCE);
     }
 
     /** Where it listens. */
     public InetSocketAddress address() {
-        return server.getAddress();
+        return listener.address();
     }
 
     /** Where it listens, as the beginning of what to ask: {@code http://127.0.0.1:7070}. */
@@ -272,8 +240,7 @@ public final class Admin implements AutoCloseable {
     /** Closes at once. */
     @Override
     public void close() {
-        server.stop(0);
-        var unused = threads.shutdownNow();
+        listener.close();
         var unusedLooks = looks.shutdownNow();
         lessonRedis.close();
     }

@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 final class Gate {
 
     private static final String SCHEME = "Bearer ";
-    private static final int LONGEST_TARGET = 256 << 10;
 
     /** The digest of the token, so that comparing takes as long whatever is given. */
     private final byte @Nullable [] token;
@@ -28,14 +27,14 @@ final class Gate {
      * @param methods those that its path answers
      */
     @Nullable
-    Answer refuse(HttpExchange request, boolean needsNoToken, List<String> methods) {
-        Headers headers = request.getRequestHeaders();
-        String method = request.getRequestMethod();
-        if (token != null && !needsNoToken && !knows(token, headers.getFirst("Authorization"))) {
+    Answer refuse(HttpRequest request, boolean needsNoToken, List<String> methods) {
+        HttpHeaders headers = request.headers();
+        String method = request.method().name();
+        if (token != null && !needsNoToken && !knows(token, headers.get("Authorization"))) {
             return Answer.error(401, "a token is needed: send Authorization: Bearer and the admin's token")
                     .with("WWW-Authenticate", "Bearer");
         }
-        if (token == null && !isPlainHost(headers.getFirst("Host"))) {
+        if (token == null && !isPlainHost(headers.get("Host"))) {
             return Answer.error(421, "the Host must be an address or localhost: ask by one of these");
         }
         if (!methods.contains(method)) {
@@ -45,20 +44,17 @@ final class Gate {
         if (method.equals("POST") && !isSameOrigin(headers)) {
             return Answer.error(403, "a page of another origin may not POST: use the admin's own page; nothing was run");
         }
-        if (request.getRequestURI().toString().length() > LONGEST_TARGET) {
-            return Answer.error(414, "what is asked for must have at most " + LONGEST_TARGET + " characters");
-        }
         return null;
     }
 
     /** The browser's own verdict comes first, because a proxy may change the Host. Programs such as curl name no origin. */
-    private static boolean isSameOrigin(Headers headers) {
-        String site = headers.getFirst("Sec-Fetch-Site");
+    private static boolean isSameOrigin(HttpHeaders headers) {
+        String site = headers.get("Sec-Fetch-Site");
         if (site != null) {
             return site.equals("same-origin");
         }
-        String origin = headers.getFirst("Origin");
-        return origin == null || origin.endsWith("://" + headers.getFirst("Host"));
+        String origin = headers.get("Origin");
+        return origin == null || origin.endsWith("://" + headers.get("Host"));
     }
 
     private static boolean knows(byte[] token, @Nullable String authorization) {

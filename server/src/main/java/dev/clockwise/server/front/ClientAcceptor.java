@@ -9,25 +9,17 @@ import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.redis.Users;
 import dev.clockwise.wire.Limits;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/** Lets clients in to a router, or not. Its state is safe for any thread. */
+/** Connects each client that passed the {@link ClientFilter} to a router. Its state is safe for any thread. */
 public final class ClientAcceptor extends ChannelInitializer<Channel> {
-
-    private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /** What the clients of one event loop share. */
     private record LoopServices(FleetLoop router, RedisCommands commands, TimeoutSweep sweep) {}
@@ -35,7 +27,6 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
     private final FrontOptions options;
     private final Limits limits;
     private final Refusals refusals = new Refusals();
-    private final AtomicInteger present = new AtomicInteger();
     private final Map<EventLoop, LoopServices> servicesByLoop = new HashMap<>();
 
     /**
@@ -68,17 +59,6 @@ ClientMemory.Budget memory = new ClientMemory.Budget(Runtime.getRuntime().maxMem
 
     @Override
     protected void initChannel(Channel client) {
-        if (!isAllowed(client)) {
-            refusals.add(Refusal.NETWORK, client.remoteAddress());
-            Future<?> unused = client.close();
-            return;
-        }
-        client.closeFuture().addListener(gone -> present.decrementAndGet());
-        if (present.incrementAndGet() > options.limits().clients()) {
-            refusals.add(Refusal.CLIENTS, client.remoteAddress());
-            refuse(client);
-            return;
-        }
         if (options.tls() != null) {
             client.pipeline()
                     .addLast(options.tls()
@@ -88,19 +68,5 @@ ClientMemory.Budget memory = new ClientMemory.Budget(Runtime.getRuntime().maxMem
         ClientChannel<RedisClient> channel = new ClientChannel<>(client, services.router, sink -> services.commands.open(limits, sink));
         client.pipeline()
                 .addLast(new ClientGuard(client, channel.session(), options.limits(), services.sweep, refusals), channel);
-    }
-
-    private boolean isAllowed(Channel client) {
-        return options.allow().isEmpty()
-                || (client.remoteAddress() instanceof InetSocketAddress from
-                        && options.allow().stream().anyMatch(subnet -> subnet.contains(from.getAddress())));
-    }
-
-    private void refuse(Channel client) {
-        if (options.tls() == null) {
-            client.writeAndFlush(Unpooled.wrappedBuffer(TOO_MANY)).addListener(ChannelFutureListener.CLOSE);
-        } else {
-            Future<?> unused = client.close();
-        }
     }
 }

@@ -8,6 +8,8 @@ public enum Refusal {
     NETWORK("it came from a network that is not in allow"),
     /** There were too many clients. */
     CLIENTS("there are as many clients as limits.clients lets in"),
+    /** Clients had all file descriptors that they may have. */
+    DESCRIPTORS("the other file descriptors are kept for nodes and the admin: raise ulimit -n"),
     /** Its password was wrong, or not looked at. */
     PASSWORD("its password was wrong, or not looked at"),
     /** It did not log in, or TLS did not come about, in time. */

@@ -1,7 +1,7 @@
 package dev.clockwise.server.front;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,7 @@ public final class TlsFiles {
     private final Path key;
     private byte[] certificateRead;
     private byte[] keyRead;
-    private volatile JdkSslContext context;
+    private volatile SslContext context;
 
     /** Why the files could not be read or used when they were last looked at; empty where nothing is new to be told. */
     private String wrong = "";
@@ -77,22 +76,17 @@ public final class TlsFiles {
         }
     }
 
-    /** TLS for the JDK's own servers: each connection is shown the certificate that holds when it comes. */
-    public SSLContext context() {
-        return CurrentContext.of(() -> context.context());
-    }
-
     /** What speaks TLS with a client that has just come. */
-    SslHandler handler(ByteBufAllocator allocator, Duration handshake) {
+    public SslHandler handler(ByteBufAllocator allocator, Duration handshake) {
         SslHandler handler = context.newHandler(allocator);
         handler.setHandshakeTimeoutMillis(handshake.toMillis());
         return handler;
     }
 
-    private JdkSslContext context(byte[] certificateNow, byte[] keyNow) throws IOException {
+    private SslContext context(byte[] certificateNow, byte[] keyNow) throws IOException {
         try {
             PemPair pair = PemPair.parse(certificateNow, keyNow);
-            return (JdkSslContext) SslContextBuilder.forServer(pair.key(), pair.chain())
+            return SslContextBuilder.forServer(pair.key(), pair.chain())
                     .sslProvider(SslProvider.JDK)
                     .protocols("TLSv1.3", "TLSv1.2")
                     .build();

@@ -1,5 +1,9 @@
 package dev.clockwise.server.page;
 
+import java.util.UUID;
+import java.util.HexFormat;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.local.LocalRedis;
@@ -39,6 +43,9 @@ public final class LessonRedis implements AutoCloseable {
     }
 
     private record Step(String command, @Nullable String reply, long micros) {}
+
+    /** The lesson needs CONFIG SET, so it has a user of its own. */
+    private final String password = UUID.randomUUID().toString();
 
     private @Nullable LocalRedis server;
     private boolean closed;
@@ -120,16 +127,27 @@ public final class LessonRedis implements AutoCloseable {
         }
         if (server == null) {
             // Redis evicts the oldest key of a sample. This sample is larger than the number of keys.
-            server = LocalRedis.start("--maxmemory-policy", "allkeys-lru", "--maxmemory-samples", "10");
+            server = LocalRedis.startRestricted("--maxmemory-policy", "allkeys-lru", "--maxmemory-samples", "10",
+ "--user", "lesson", "on", "#" + passwordHash(), "~*", "+@all");
         }
         int port = server.port();
         try (LessonConnection redis = new LessonConnection(port)) {
+            redis.call("AUTH", "lesson", password);
             redis.call("FLUSHALL", "SYNC");
             redis.call("CONFIG", "SET", "maxmemory", 0);
             return script.run(redis).andThen(json -> json.number("port", port));
         } catch (IOException e) {
             stop(); // the next run starts another
             throw e;
+        }
+    }
+
+    /** Everybody can read a command line, so it gets only the hash. */
+    private String passwordHash() {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(password.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.clockwise.server.admin;
 
+import java.util.ArrayList;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -317,6 +319,38 @@ class AdminAccessTest {
             each.setSoTimeout(30_000);
             assertThat(isClosed(each)).isTrue();
             each.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, ''", "80, GET /hea", "1000, ''", "1000, GET /hea"})
+    void aCrowdThatAsksNothingDoesNotBlockHealth(int count, String beginning) throws IOException {
+        List<Socket> crowd = new ArrayList<>();
+        try {
+            for (int i = 0; i < count; i++) {
+                crowd.add(new Socket(HERE.getAddress(), fleet.admin().address().getPort()));
+                crowd.get(i).getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
+            }
+            assertThat(raw(fleet.admin(), "GET /health HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+        } finally {
+            for (Socket each : crowd) {
+                each.close();
+            }
+        }
+    }
+
+    @Test
+    void whatIsNoRequestIsRefused() throws IOException {
+        assertThat(raw(fleet.admin(), "PING\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(raw(fleet.admin(), "GET /%zz HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+    }
+
+    @Test
+    void whoClosedTheirSideIsAnswered() throws IOException {
+        try (Socket socket = new Socket(HERE.getAddress(), fleet.admin().address().getPort())) {
+            socket.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 200 ");
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.testkit.Talk;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -134,6 +136,18 @@ class LessonRunTest {
         assertThat(status("POST", MISS, "Origin", "https://proxy.example.org", "Sec-Fetch-Site", "same-origin"))
                 .isEqualTo(200);
         assertThat(started()).isNotEmpty();
+    }
+
+    @Test
+    @Tag("every-redis")
+    void othersOnThisMachineCannotRunCodeThroughItsServer() throws IOException {
+        try (Talk stranger = new Talk(json(send("POST", FULL)).get("port").asInt())) {
+            assertThat(stranger.ask("CONFIG SET dir /")).startsWith("-");
+            assertThat(stranger.ask("DEBUG SLEEP 0")).startsWith("-");
+            var unused = stranger.ask("ACL SETUSER default +@all");
+            assertThat(stranger.ask("CONFIG SET dir /")).startsWith("-");
+            assertThat(stranger.ask("DBSIZE")).startsWith(":");
+        }
     }
 
     @Test

@@ -1,0 +1,123 @@
+package dev.clockwise.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code up} under {@code ulimit -n 256}, with clients that take all that they get. */
+@Tag("long")
+@Timeout(120)
+class UpDescriptorsTest {
+
+    private final List<AutoCloseable> held = new ArrayList<>();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @Test
+    void nodesTheFileAndHealthKeepTheirDescriptors() throws Exception {
+        try (RedisServer first = RedisServer.start();
+                RedisServer second = RedisServer.start();
+                Talk atSecond = second.connect()) {
+            Process up = up(topology(1, first));
+            int port = port(up, "serving");
+            int admin = port(up, "admin");
+            Talk ordinary = hold(new Talk(port));
+
+            List<Talk> greedy = admitted(port);
+            assertThat(greedy).hasSizeBetween(20, 200);
+            List<String> replies = new ArrayList<>();
+            for (Talk client : greedy) {
+                replies.add(client.ask("WATCH k"));
+            }
+            assertThat(replies).contains("+OK\r\n").last().asString().contains("raise ulimit -n");
+            assertThat(ordinary.ask("BLPOP q 0")).contains("raise ulimit -n");
+            assertThat(ordinary.ask("SCRIPT KILL")).contains("raise ulimit -n");
+            for (int i = 0; i < 300; i++) {
+                hold(new Talk(port));
+                hold(new Talk(admin));
+            }
+
+            assertThat(health(admin)).startsWith("HTTP/1.1 200");
+            assertThat(atSecond.ask("SET where second")).isEqualTo("+OK\r\n");
+            topology(2, second);
+            await().atMost(Duration.ofSeconds(30)).until(() -> ordinary.ask("GET where").contains("second"));
+
+            for (Talk client : greedy) {
+                client.close();
+            }
+            List<Talk> later = new ArrayList<>();
+            await().atMost(Duration.ofSeconds(30)).until(() -> later.addAll(admitted(port)) && later.size() >= greedy.size());
+            assertThat(ordinary.ask("WATCH k")).isEqualTo("+OK\r\n");
+            assertThat(folder.resolve("log")).content(UTF_8).contains("ulimit -n").doesNotContain("Too many open files");
+        } finally {
+            for (AutoCloseable each : held) {
+                each.close();
+            }
+        }
+    }
+
+    /** New clients, until one is refused. */
+    private List<Talk> admitted(int port) throws IOException {
+        List<Talk> clients = new ArrayList<>();
+        while (true) {
+            Talk client = hold(new Talk(port));
+            String reply = client.ask("PING");
+            if (!reply.equals("+PONG\r\n")) {
+                assertThat(reply).isEqualTo("-ERR max number of clients reached\r\n");
+                return clients;
+            }
+            clients.add(client);
+        }
+    }
+
+    private <T extends AutoCloseable> T hold(T each) {
+        held.add(each);
+        return each;
+    }
+
+    private Path topology(int epoch, RedisServer node) throws IOException {
+        return Files.writeString(
+                folder.resolve("topology.yaml"),
+                "clockwise: 1\nepoch: " + epoch + "\nnodes:\n  - { id: a, address: \"127.0.0.1:" + node.port() + "\" }\n");
+    }
+
+    private Process up(Path topology) throws IOException {
+        String line = "ulimit -n 256 && exec \"$0\" -XX:TieredStopAtLevel=1 -cp \"$1\" " + Clockwise.class.getName()
+                + " up --port 0 --admin-port 0 --threads 2 -t \"$2\"";
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process up = new ProcessBuilder("sh", "-c", line, java, System.getProperty("java.class.path"), topology.toString())
+                .redirectError(folder.resolve("log").toFile())
+                .start();
+        held.add(() -> up.destroyForcibly().waitFor());
+        return up;
+    }
+
+    private static int port(Process up, String beginning) {
+        String line = up.inputReader(UTF_8).lines().filter(each -> each.startsWith(beginning)).findFirst().orElseThrow();
+        return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
+    }
+
+    private static String health(int admin) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), admin)) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write("GET /health HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+}
