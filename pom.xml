@@ -430,7 +430,8 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Late (@): the agent is only known once JaCoCo has run. -->
-            <argLine>@{argLine}</argLine>
+            <!-- etcd ends its errors with HTTP trailers, which trip an assertion in the JDK's client. -->
+            <argLine>@{argLine} -da:jdk.internal.net.http...</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

@@ -70,6 +70,8 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     private static ZKClientConfig config(StoreAddress address) {
         ZKClientConfig config = new ZKClientConfig();
+        // SASL asks DNS for the name of an address. TLS would then check that name in place of the one given.
+        config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         if (address.tls()) {
             address.readTls(); // ZooKeeper would tell of a bad file only in its log.
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
