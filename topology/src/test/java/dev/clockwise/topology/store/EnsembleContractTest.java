@@ -1,0 +1,78 @@
+package dev.clockwise.topology.store;
+
+import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.topology.TopologySource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.provider.ValueSource;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.TopologySourceContract;
+import java.util.UUID;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+
+/** The contract of all sources, on three real members of each store. */
+@Tag("long")
+@ParameterizedClass
+@ValueSource(strings = {"zk", "etcd"})
+class EnsembleContractTest extends TopologySourceContract {
+
+    private static @Nullable Ensemble ensemble;
+
+    private final String name;
+    private final List<StoreSource> sources = new ArrayList<>();
+
+    @BeforeParameterizedClassInvocation
+    static void start(String scheme) throws Exception {
+        ensemble = Ensemble.start(scheme, 3);
+    }
+
+    @AfterParameterizedClassInvocation(injectArguments = false)
+    static void stop() throws IOException {
+        if (ensemble != null) {
+            ensemble.close();
+            ensemble = null;
+        }
+    }
+
+    EnsembleContractTest(String scheme) {
+        name = requireNonNull(ensemble, scheme).name("/clockwise/" + UUID.randomUUID());
+    }
+
+    @Override
+    protected void store(String document) {
+        try (Store store = Stores.open(name)) {
+            assertThat(store.replace(store.read().orElse(null), document.getBytes(UTF_8), Map.of(), Set.of())).isTrue();
+        }
+    }
+
+    @Override
+    protected TopologySource open() {
+        StoreSource source = TopologySource.open(name);
+        sources.add(source);
+        return source;
+    }
+
+    @Override
+    protected void passTimeUntil(BooleanSupplier condition) {
+        await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(5)).until(condition::getAsBoolean);
+    }
+
+    @Override
+    protected void passTime() {
+        sources.forEach(source -> source.read().handle((revision, problem) -> true).toCompletableFuture().join());
+    }
+}
