@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.ValueSource;
+import static dev.clockwise.topology.Stores.open;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -54,10 +55,6 @@ class EnsembleStoreTest {
     void closeBeforeTheServer() {
         proxied.close();
         direct.close();
-    }
-
-    static Store open(String name) {
-        return name.startsWith("zk") ? ZooKeeperStore.open(name) : EtcdStore.open(name);
     }
 
     static boolean write(Store store, Store.@Nullable Content expected, long version, String text) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static dev.clockwise.topology.store.EnsembleStoreTest.open;
+import static dev.clockwise.topology.Stores.open;
 import static dev.clockwise.topology.store.EnsembleStoreTest.write;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
