@@ -88,6 +88,7 @@ final class EtcdGateway {
         return request.build();
     }
 
+    /* etcd 3.4 ends an error with HTTP trailers. The JDK ignores them, but with assertions on it loses the answer. */
     private EtcdAnswer send(HttpRequest request) throws IOException, InterruptedException {
         // The timeout of a request would end with the headers. This one covers the body too.
         Future<HttpResponse<String>> response = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());

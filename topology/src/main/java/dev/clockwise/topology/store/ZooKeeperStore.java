@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * A document in a znode, with its history entries as children. The stamp is the id of the znode's last write. An empty
- * znode counts as no document, so an operator can make it beforehand and give it rights.
+ * A document in a znode, with its history entries as children. The stamp is the id of the znode's last write.
  *
  * <p>Curator keeps a session alive. No other class knows Curator, so it is loaded only where {@code zk://} is named.
  */
@@ -95,15 +94,11 @@ public final class ZooKeeperStore extends EnsembleStore {
             try {
                 Stat stat = new Stat();
                 byte[] bytes = session.getData(path, false, stat);
-                return stamp(stat) == 0 ? Optional.empty() : Optional.of(new Content(bytes, stamp(stat)));
+                return Optional.of(new Content(bytes == null ? new byte[0] : bytes, stat.getMzxid()));
             } catch (KeeperException.NoNodeException none) {
                 return Optional.empty();
             }
         });
-    }
-
-    private static long stamp(@Nullable Stat stat) {
-        return stat == null || stat.getDataLength() == 0 ? 0 : stat.getMzxid();
     }
 
     @Override
@@ -129,39 +124,43 @@ public final class ZooKeeperStore extends EnsembleStore {
         }
         return afterSync(session -> {
             try {
+                List<Op> steps = new ArrayList<>();
+                List<ACL> rights;
                 if (expected == null) {
-                    createEmpty(session, path);
+                    rights = createParent(session, path);
+                    steps.add(Op.create(path, document, rights, CreateMode.PERSISTENT));
+                } else {
+                    Stat stat = new Stat();
+                    List<String> children = session.getChildren(path, false, stat);
+                    if (!expected.stamp().equals(stat.getMzxid())) {
+                        return false;
+                    }
+                    rights = rights(session, path);
+                    steps.add(Op.setData(path, document, stat.getVersion()));
+                    Stream.concat(dropped.stream(), added.keySet().stream())
+                            .filter(version -> children.contains(ENTRY + version))
+                            .forEach(version -> steps.add(Op.delete(entryPath(version), -1)));
                 }
-                Stat stat = new Stat();
-                List<String> children = session.getChildren(path, false, stat);
-                if (stamp(stat) != (expected == null ? 0 : (long) expected.stamp())) {
-                    return false;
-                }
-                List<ACL> rights = rights(session, path);
-                List<Op> steps = new ArrayList<>(List.of(Op.setData(path, document, stat.getVersion())));
-                Stream.concat(dropped.stream(), added.keySet().stream())
-                        .filter(version -> children.contains(ENTRY + version))
-                        .forEach(version -> steps.add(Op.delete(entryPath(version), -1)));
                 added.forEach((version, entry) -> steps.add(Op.create(entryPath(version), entry, rights, CreateMode.PERSISTENT)));
                 session.multi(steps);
                 return true;
-            } catch (KeeperException.BadVersionException | KeeperException.NoNodeException overtaken) {
+            } catch (KeeperException.BadVersionException | KeeperException.NoNodeException | KeeperException.NodeExistsException overtaken) {
                 return false;
             }
         });
     }
 
-    /** Creates what is missing of a path. Each new znode gets the rights of its parent. */
-    private static void createEmpty(ZooKeeper session, String path) throws KeeperException, InterruptedException {
-        if (session.exists(path, false) == null) {
-            String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));
-            createEmpty(session, parent);
+    /** Creates what is missing above a path, and returns the parent's rights. Each new znode inherits them. */
+    private static List<ACL> createParent(ZooKeeper session, String path) throws KeeperException, InterruptedException {
+        String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));
+        if (session.exists(parent, false) == null) {
             try {
-                session.create(path, new byte[0], rights(session, parent), CreateMode.PERSISTENT);
+                session.create(parent, new byte[0], createParent(session, parent), CreateMode.PERSISTENT);
             } catch (KeeperException.NodeExistsException same) {
                 // Another writer made it.
             }
         }
+        return rights(session, parent);
     }
 
     private static List<ACL> rights(ZooKeeper session, String path) throws KeeperException, InterruptedException {
@@ -180,7 +179,8 @@ public final class ZooKeeperStore extends EnsembleStore {
                 session.addWatch(address.path(), event -> watcher.onChange(), AddWatchMode.PERSISTENT);
                 watchedSession = session.getSessionId();
             }
-            return stamp(session.exists(address.path(), false));
+            Stat stat = session.exists(address.path(), false);
+            return stat == null ? 0 : stat.getMzxid();
         });
     }
 
