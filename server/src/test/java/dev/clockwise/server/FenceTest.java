@@ -73,12 +73,12 @@ class FenceTest {
     void aRouterThatMissedAChangeStaysOutUntilItHasCaughtUp(String fence) throws Exception {
         direct.ask("SET " + Fence.KEY + " " + fence);
         try (StoreSource source = source()) {
-            write(Topology.of(Node.of("without-address")).withEpoch(7)); // the router cannot follow this
+            write(Topology.of(Node.of("a").withAddress("http://127.0.0.1:1")).withEpoch(7)); // the router cannot follow this
             try (Router router = Router.connect(source)) {
                 assertThat(set(router)).contains("NODEDOWN", "it is fenced at version 7, and this router knows version 3 only");
                 assertThat(direct.ask("GET " + Fence.KEY)).isEqualTo("$1\r\n7\r\n");
                 write(8);
-                await().until(() -> set(router).equals(OK));
+                await().untilAsserted(() -> assertThat(set(router)).isEqualTo(OK));
             }
         }
     }
