@@ -1,6 +1,6 @@
 package dev.clockwise.router;
 
-import dev.clockwise.router.client.ClientMemory;
+import dev.clockwise.wire.Limits;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
@@ -11,7 +11,7 @@ import dev.clockwise.router.redis.Admission;
 import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.wire.Limits;
+
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
@@ -63,8 +63,8 @@ public final class Router implements AutoCloseable {
         try {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
  loop = router.fleet().loops().get(0);
- // No bound on memory: the program asked for these replies itself, and all its threads share one session.
- commands = router.commands(loop, Admission.OPEN, new ClientMemory.Budget(Long.MAX_VALUE, 1));
+ 
+ commands = router.commands(loop, Admission.OPEN);
             shared = new ProgramClient(loop, commands, Limits.DEFAULT);
         } catch (RuntimeException e) {
             loops.close();

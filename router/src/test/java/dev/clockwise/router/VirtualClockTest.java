@@ -2,7 +2,6 @@ package dev.clockwise.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
@@ -102,7 +101,7 @@ class VirtualClockTest implements Environment {
         try (TopologySource source = TopologySource.open(file);
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
             FleetLoop nodes = router.fleet().loops().get(0);
-            Connection client = new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN, new ClientMemory.Budget(Long.MAX_VALUE, 1)), Limits.DEFAULT));
+            Connection client = new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN), Limits.DEFAULT));
             CompletableFuture<Value> answered = client.send("GET", "user:42");
             CompletableFuture<String> lost = client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));
             pass(0);

@@ -1,5 +1,6 @@
 package dev.clockwise.server;
 
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.fleet.EventLoops;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -18,7 +19,7 @@ record Threads(EventLoops loops, Background background) implements AutoCloseable
 
     /** So many event loops, and what they need. */
     static Threads start(int loops) {
-        return new Threads(EventLoops.start("clockwise", loops, OpenFiles.left(loops)), new Background());
+        return new Threads(EventLoops.start("clockwise", loops, OpenFiles.left(loops), Memory.PROCESS), new Background());
     }
 
     /** Waits until something is so, or so long. */

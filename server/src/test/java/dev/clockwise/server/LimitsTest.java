@@ -15,7 +15,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,68 +166,6 @@ class LimitsTest {
             Process program = java(ReadingProgram.class, "-Xmx128m", two.toString());
             assertThat(line(program)).isEqualTo("136");
             assertThat(line(program)).isEqualTo("" + MEBIBYTE / 4);
-        }
-    }
-
-    /** Sends a SET without its last two bytes. */
-    private static void beginSet(Talk client, int mebibytes) throws IOException {
-        byte[] request = Talk.request(bytes("SET"), bytes("k"), new byte[mebibytes * MEBIBYTE]);
-        client.send(Arrays.copyOf(request, request.length - 2));
-    }
-
-    private static void finishSet(Talk client) throws IOException {
-        client.send(bytes("\r\n"));
-        assertThat(client.read()).isEqualTo(bytes("+OK\r\n"));
-    }
-
-    @Test
-    void halfSentRequestsCountAndTheLargestIsClosed() throws Exception {
-        try (Talk large = new Talk(port);
-                Talk one = new Talk(port);
-                Talk two = new Talk(port)) {
-            beginSet(large, 28);
-            finishSet(large); // alone, it is within the limit
-            beginSet(large, 28);
-            beginSet(one, 7);
-            beginSet(two, 7);
-            assertThat(large.isClosed()).isTrue();
-            finishSet(one);
-            finishSet(two);
-        }
-    }
-
-    @Test
-    void commandsThatAreQueuedInTheRouterCount() throws Exception {
-        List<Talk> clients = new ArrayList<>();
-        try (Talk large = new Talk(port)) {
-            beginSet(large, 28);
-            for (int i = 0; i < 14; i++) {
-                Talk client = new Talk(port);
-                clients.add(client);
-                assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-                assertThat(client.ask(bytes("ECHO"), new byte[1_000_000])).isEqualTo(bytes("+QUEUED\r\n"));
-            }
-            assertThat(large.isClosed()).isTrue();
-        } finally {
-            for (Talk client : clients) {
-                client.close();
-            }
-        }
-    }
-
-    @Test
-    void commandsThatBlockCount() throws Exception {
-        try (Talk large = new Talk(port);
-                Talk waiting = new Talk(port);
-                Talk direct = new Talk(server.port())) {
-            waiting.send(Talk.request(bytes("BLPOP"), new byte[6 * MEBIBYTE], bytes("0")));
-            OnTwoServers.awaitBlocked(direct, 1);
-            try {
-                beginSet(large, 28);
-            } catch (SocketException closedAlready) {
-                // The router need not wait for the last byte.
-            }
-            assertThat(large.isClosed()).isTrue();
         }
     }
 

@@ -37,9 +37,13 @@ public final class Subscriptions {
     static final long MUCH_UNREAD = 8 << 20;
     static final long PATIENCE_SECONDS = 60;
 
+    /** About what a topic costs beside its name, in bytes. */
+    private static final int TOPIC_OVERHEAD = 512;
+
     private final ClientSession session;
  private final Supplier<RedisProtocol> protocol;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
+    private long bytes;
     private boolean slow;
     private long slowSince;
 
@@ -85,7 +89,9 @@ public final class Subscriptions {
 
     /** Listens to a topic, from now on. */
     void add(Topic topic) {
-        topics.computeIfAbsent(topic.kind(), kind -> new LinkedHashMap<>()).put(topic.name(), topic);
+        if (topics.computeIfAbsent(topic.kind(), kind -> new LinkedHashMap<>()).put(topic.name(), topic) == null) {
+            bytes += topic.name().length() + TOPIC_OVERHEAD;
+        }
         topic.add(this);
     }
 
@@ -96,6 +102,7 @@ public final class Subscriptions {
             for (String name : names) {
                 Topic topic = topics.containsKey(kind) ? of(kind).remove(name) : null;
                 if (topic != null) {
+                    bytes -= name.length() + TOPIC_OVERHEAD;
                     told.add(topic.remove(this));
                 }
                 confirm(out, kind, kind.unsubscribe(), name);
@@ -112,6 +119,7 @@ public final class Subscriptions {
         List<Topic> all = new ArrayList<>();
         topics.values().forEach(each -> all.addAll(each.values()));
         topics.clear();
+        bytes = 0;
         CompletableFuture<?> unused = Stages.all(all.stream().map(topic -> topic.remove(this)).toList()).whenComplete((done, problem) -> then.run());
     }
 
@@ -140,6 +148,9 @@ public final class Subscriptions {
         }
         out.integer(count(kind));
     }
+
+    /** About how many bytes its topics hold. */
+    public long bytes() { return bytes; }
 
     /** Whether the client listens to anything. */
     public boolean areAny() {
@@ -171,6 +182,7 @@ public final class Subscriptions {
             return;
         }
         session.sink().message(message);
+        session.count();
         long unread = session.sink().unread();
         if (unread > MOST_UNREAD || isSlow(unread)) {
             LOG.warn(

@@ -9,7 +9,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.DuplexChannel;
+import java.util.concurrent.TimeUnit;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
 public final class ClientChannel<C extends ClientSession> extends ChannelInboundHandlerAdapter implements ReplySink {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
+
+    /** A refused client has so long to finish sending. */
+    private static final long LINGER_SECONDS = 10;
 
     private final Channel channel;
     private final Outgoing outgoing;
@@ -48,12 +52,13 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
             heard = true;
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         }
+        session.loop().memory().evict();
         session.received((ByteBuf) message); }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            session.inputEnded();
+            if (session.isClosed()) { close(); } else { session.inputEnded(); }
         }
     }
 
@@ -61,7 +66,7 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable()) {
             session.resume();
-        }
+        } else { session.paused(); }
     }
 
     @Override
@@ -90,8 +95,27 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     @Override
     public long unread() {
-        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
-        return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+        return outgoing.unwritten();
+    }
+
+    @Override
+    public void whenTaken(Runnable then) {
+        outgoing.whenWritten(then);
+    }
+
+    /** Closing a socket with unread bytes resets it, and the last reply is lost. So the bytes are read and dropped. */
+    @Override
+    public void linger() {
+        read(true);
+        outgoing.whenWritten(() -> {
+            if (channel instanceof DuplexChannel socket && !socket.isInputShutdown()) {
+                Future<?> unused = socket.shutdownOutput();
+                Future<?> timer = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
+                channel.closeFuture().addListener(closed -> timer.cancel(false));
+            } else {
+                abort();
+            }
+        });
     }
 
     @Override

@@ -1,5 +1,10 @@
 package dev.clockwise.router.client;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Pieces;
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.NodeConnection;
@@ -11,12 +16,17 @@ import org.jspecify.annotations.Nullable;
  * subclass reads and serves the requests.
  *
  * <p>Reading stops while the client's {@link Window} is full, while it does not take its replies, and while a node does
- * not take its requests. Used in its event loop.
+ * not take its requests. But some clients send everything before they read, so reading goes on when one has taken no
+ * replies for a second. {@link Memory} bounds all that it holds. Used in its event loop.
  */
 public abstract class ClientSession {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+    private static final long STALL_NANOS = 1_000_000_000;
+
     private final FleetLoop loop;
     private final Clients<?> clients;
-    private final ClientMemory memory;
+    private final Memory memory;
+    private final Memory.Account account;
     private final ReplySink sink;
     private final long id;
     private final Window window = new Window();
@@ -29,6 +39,15 @@ public abstract class ClientSession {
     /** Bytes of replies that wait for earlier replies, or for their other parts. */
     private long early;
 
+    /** Whether it is counted again when it has taken its replies. */
+    private boolean recounting;
+
+    /** When it last began to take replies again, in nanoseconds. */
+    private long resumedAt;
+
+    private boolean watchingStall;
+    private boolean stalled;
+    private boolean refused;
     private boolean serving;
     private boolean resting;
     private boolean inputEnded;
@@ -40,10 +59,11 @@ public abstract class ClientSession {
     private boolean barrier;
 
     /** A client that has just come. {@code rate} is the most requests a second, or 0 for any number. */
-    protected ClientSession(FleetLoop loop, Clients<?> clients, ClientMemory memory, int rate, ReplySink sink) {
+    protected ClientSession(FleetLoop loop, Clients<?> clients, int rate, ReplySink sink) {
         this.loop = loop;
         this.clients = clients;
-        this.memory = memory;
+        this.memory = loop.memory();
+        this.account = memory.open(loop.loop(), this::evict);
         this.sink = sink;
         this.id = clients.nextId();
         this.pace = rate == 0 ? null : new Pace(rate, loop.nanoTime());
@@ -70,10 +90,76 @@ public abstract class ClientSession {
             bytes.release();
             return;
         }
-        long before = requestBytes();
         buffer(bytes);
         serve();
-        memory.changed(requestBytes() - before);
+    }
+
+    /** Tells the account what the client holds now. */
+    public final void count() {
+        account.hold(heldBytes());
+        if (!recounting && sink.unread() >= Memory.STEP) {
+            recounting = true;
+            sink.whenTaken(() -> {
+                recounting = false;
+                count();
+            });
+        }
+    }
+
+    /** Whether it may hold so many bytes more, until the next count. */
+    protected final boolean reserve(long bytes) {
+        return account.tryHold(heldBytes() + bytes);
+    }
+
+    /** Whether there is room for a reply of so many bytes. */
+    boolean reserveReply(long bytes) {
+        return bytes < Memory.STEP || (bytes <= memory.largestReply() && reserve(bytes));
+    }
+
+    /** The reply, or an error in its place if there is no room for it. */
+    ByteBuf admit(ByteBuf reply) {
+        int bytes = reply.readableBytes();
+        // Room stays for one more reply on its way. Else a client would be evicted for its own next reply.
+        if (bytes < Memory.STEP || (heldBytes() + bytes + Pieces.READ <= memory.bound() - memory.largestReply() && reserveReply(bytes))) {
+            return reply;
+        }
+        reply.release();
+        return replyRefusal();
+    }
+
+    ByteBuf replyRefusal() {
+        return error(memory.replyRefusal());
+    }
+
+    /** Closes a client that holds too much. It is told why, unless its unread replies are the burden. */
+    protected final void evict() {
+        long held = heldBytes();
+        String why = "holds " + held + " bytes, and the router has no more room (one client may hold " + memory.share() + ", all together " + memory.bound() + ")";
+        LOG.warn("client {} at {} is closed: it {}", id, sink.remoteAddress(), why);
+        boolean told = !closed && sink.unread() <= held / 2;
+        Failure.Kind kind = inFlight == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
+        close();
+        if (told) {
+            sink.reply(error(kind.code() + " this client " + why + ": it is closed; send less before you read the replies, or raise -Xmx"));
+            sink.linger();
+        } else {
+            sink.abort();
+        }
+    }
+
+    /** Reads on if the client takes no replies for a while: it may wait for the router to take its requests. */
+    private void watchStall() {
+        watchingStall = true;
+        long before = resumedAt;
+        loop.after(STALL_NANOS, () -> {
+            watchingStall = false;
+            if (closed || sink.isWritable()) {
+                return;
+            }
+            stalled = resumedAt == before;
+            paused();
+            serve();
+        });
     }
 
     /** The client has closed its side. All its whole requests are still served, and then the session ends. */
@@ -102,8 +188,11 @@ public abstract class ClientSession {
         } finally {
             serving = false;
         }
+        count();
+        if (closed) { return; }
+        
         if (inputEnded && !isFull()) { end(); }
- sink.read(!isFull());
+ sink.read(!isFull() || (stalled && !ending));
     }
 
     /** Whether no more requests may be served now. */
@@ -158,10 +247,10 @@ public abstract class ClientSession {
     }
 
     /** A reply is complete. If it is the first, it leaves, with all complete ones behind it. */
-    void completed(PendingReply pending, int bytes) {
+    void completed(PendingReply pending, int bytes, int weight) {
         boolean wasFull = isFull();
         window.replied(bytes);
-        early += bytes;
+        early += weight;
         if (pending == first) {
             leave();
         }
@@ -170,14 +259,14 @@ public abstract class ClientSession {
         } else if (wasFull && !isFull()) {
             loop.loop().execute(this::serve);
         }
-        memory.changed(bytes);
+        count();
     }
 
     /** Counts the bytes of a part that waits for the other parts of its reply; negative when they are joined. */
     void holdPart(long bytes) {
         early += bytes;
         if (bytes > 0) {
-            memory.changed(bytes);
+            count();
         }
     }
 
@@ -186,7 +275,7 @@ public abstract class ClientSession {
         while (head != null && head.isComplete()) {
             ByteBuf reply = head.take();
             if (reply != null) {
-                early -= reply.readableBytes();
+                early -= Pieces.weight(reply);
                 sink.reply(reply);
             }
             inFlight--;
@@ -215,12 +304,35 @@ public abstract class ClientSession {
         });
     }
 
+    /** Ends with an error, after the replies that the client waits for. */
+    protected final void endWith(String error) {
+        refused = true;
+        nextReply().error(error);
+        end();
+    }
+
     private void finish() {
-        loop.loop().execute(sink::close);
+        loop.loop().execute(() -> {
+            if (!closed && refused) {
+                close();
+                sink.linger();
+            } else if (!closed) {
+                sink.close();
+            }
+        });
+    }
+
+    /** Its client has stopped taking replies. */
+    void paused() {
+        if (!stalled && !watchingStall) {
+            watchStall();
+        }
     }
 
     /** Its client takes replies again. */
     public void resume() {
+        stalled = false;
+        resumedAt = loop.nanoTime();
         if (!closed) {
             serve();
         }
@@ -243,7 +355,7 @@ public abstract class ClientSession {
 
     /** About how many bytes the router holds for this client: requests, and replies that it has not taken. */
     public long heldBytes() {
-        return requestBytes() + early + sink.unread();
+        return (closed ? 0 : requestBytes() + early) + sink.unread();
     }
 
     /** The client is gone: requests without a reply get none. Does nothing the second time. */
@@ -258,6 +370,7 @@ public abstract class ClientSession {
         }
         first = null;
         last = null;
+        count();
     }
 
     /** Whether the client is gone. */

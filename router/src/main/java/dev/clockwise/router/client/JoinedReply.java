@@ -1,5 +1,6 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.node.Pieces;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import io.netty.buffer.ByteBuf;
@@ -68,17 +69,23 @@ public final class JoinedReply {
         if (reply != null && session.isClosed()) {
             reply.release();
         } else if (reply != null) {
-            ByteBuf kept = PendingReply.own(reply);
+            ByteBuf kept = Pieces.tight(session.admit(reply));
             replies[number] = kept;
-            held += kept.readableBytes();
-            session.holdPart(kept.readableBytes()); // which may close the client
+            held += Pieces.weight(kept);
+            session.holdPart(Pieces.weight(kept));
         }
         if (--missing > 0 || session.isClosed()) {
             return;
         }
+        // Joining copies the parts.
+        long copy = 0;
+        for (ByteBuf part : replies) {
+            copy += part.readableBytes();
+        }
+        boolean fits = session.reserveReply(copy);
         session.holdPart(-held);
         try {
-            pending.complete(() -> join.apply(replies));
+            pending.complete(() -> fits ? join.apply(replies) : session.replyRefusal());
         } finally {
             release();
         }

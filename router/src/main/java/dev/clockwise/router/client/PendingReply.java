@@ -1,7 +1,8 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ public final class PendingReply {
     public static final String NO_SUCH_REPLY =
             "ERR a node's reply is not one that Redis gives to this command: nobody knows whether it was done";
 
-    private static final int SMALL = 2 << 10;
+    
 
     private final ClientSession session;
     private @Nullable ByteBuf reply;
@@ -35,8 +36,9 @@ public final class PendingReply {
             return;
         }
         int length = bytes.readableBytes();
-        reply = session.isNext(this) ? bytes : own(bytes);
-        session.completed(this, length);
+        ByteBuf kept = session.admit(bytes);
+        reply = session.isNext(this) ? kept : Pieces.tight(kept);
+        session.completed(this, length, Pieces.weight(reply));
     }
 
     /**
@@ -54,15 +56,7 @@ public final class PendingReply {
         complete(bytes);
     }
 
-    /** A reply that has to wait: a small one as a copy, for it may be a part of a buffer that is much larger. */
-    static ByteBuf own(ByteBuf bytes) {
-        if (bytes.readableBytes() > SMALL) {
-            return bytes;
-        }
-        ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer(bytes.readableBytes()).writeBytes(bytes);
-        bytes.release();
-        return copy;
-    }
+    
 
     /** An error as the reply. */
     public void error(String text) {

@@ -18,6 +18,14 @@ public interface ReplySink {
         return 0;
     }
 
+    /** Runs something when the client has taken what is unread now, or is gone. */
+    default void whenTaken(Runnable then) {}
+
+    /** Like {@link #close}, for a client that may still be sending. It must get to read its last reply. */
+    default void linger() {
+        close();
+    }
+
     /** Whether the client takes what it is given. When it does again, {@link ClientSession#resume} is to be called. */
     boolean isWritable();
 

@@ -2,7 +2,7 @@
  * One client, in any protocol. Begin at {@code ClientSession}: each request gets a {@code PendingReply}, and these leave
  * in order. A {@code RelayedCall} completes one from one node, a {@code JoinedReply} from several.
  *
- * <p>{@code Window}, {@code Pace} and {@code ClientMemory} keep a client from taking too much.
+ * <p>{@code Window}, {@code Pace} and {@code node.Memory} keep a client from taking too much.
  */
 @NullMarked
 package dev.clockwise.router.client;

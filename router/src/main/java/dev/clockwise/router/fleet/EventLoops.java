@@ -1,5 +1,6 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
@@ -58,10 +59,12 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     private final EventLoopGroup group;
     private final boolean epoll;
+    private final Memory memory;
     private final Descriptors descriptors;
  private final AddressResolverGroup<InetSocketAddress> names;
 
-    private EventLoops(EventLoopGroup group, boolean epoll, Descriptors descriptors) {
+    private EventLoops(EventLoopGroup group, boolean epoll, Descriptors descriptors, Memory memory) {
+        this.memory = memory;
         this.descriptors = descriptors;
         this.group = group;
         this.epoll = epoll;
@@ -74,21 +77,24 @@ public final class EventLoops implements Environment, AutoCloseable {
      * @param name what their threads are called, with a number
      */
     public static EventLoops start(String name, int threads) {
-        return start(name, threads, Descriptors.unlimited());
+        return start(name, threads, Descriptors.unlimited(), Memory.UNBOUNDED);
     }
 
-    /** The same, with a bound on the file descriptors of clients. */
-    public static EventLoops start(String name, int threads, Descriptors descriptors) {
+    /** The same, with bounds on the file descriptors and the memory of clients. */
+    public static EventLoops start(String name, int threads, Descriptors descriptors, Memory memory) {
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new EventLoops(
-                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers), epoll, descriptors);
+                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers), epoll, descriptors, memory);
     }
 
     @Override
     public Descriptors descriptors() {
         return descriptors;
     }
+
+    @Override
+    public Memory memory() { return memory; }
 
     /** The loops, as Netty has them. */
     public EventLoopGroup group() {

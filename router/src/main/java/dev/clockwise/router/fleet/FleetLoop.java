@@ -1,5 +1,6 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
@@ -197,6 +198,9 @@ public final class FleetLoop {
     public void after(long nanos, Runnable task) {
         Future<?> unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
+
+    /** The environment's bound on memory. */
+    public Memory memory() { return environment.memory(); }
 
     /** The environment's chance. */
     public RandomGenerator random() {

@@ -22,6 +22,7 @@ public abstract class Call {
     private @Nullable CommandKind kind;
     private @Nullable NodeMeter meter;
     private long begun;
+    private @Nullable Runnable onEnd;
 
     /**
      * A call.
@@ -103,6 +104,9 @@ public abstract class Call {
         return frame.readableBytes();
     }
 
+    /** Runs something when it ends. */
+    final void whenOver(Runnable then) { onEnd = then; }
+
     /** Whether it has ended. */
     final boolean isOver() {
         return over;
@@ -152,6 +156,7 @@ public abstract class Call {
             throw new IllegalStateException("a call ends once");
         }
         over = true;
+        if (onEnd != null) { onEnd.run(); }
         if (kept) {
             kept = false;
             frame.release();

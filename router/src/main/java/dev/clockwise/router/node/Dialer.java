@@ -81,6 +81,8 @@ public final class Dialer {
         return meters;
     }
 
+    Memory memory() { return environment.memory(); }
+
     NodeOptions options() {
         return options;
     }
@@ -91,7 +93,7 @@ public final class Dialer {
      * @param forClient whether it needs one of the {@link Descriptors} of clients
      */
     void dial(NodeAddress address, NodeProtocol protocol, NodeLink.Listener listener, boolean forClient) {
-        NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), loop.ticker());
+        NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory(), loop.ticker());
         // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
         // that socket's events, which this turn of the loop still holds.
         loop.execute(() -> connect(address, link, forClient));

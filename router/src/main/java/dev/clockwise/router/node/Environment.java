@@ -16,6 +16,9 @@ public interface Environment {
     /** The event loops. They run all work and all timers, and their {@link EventLoop#ticker() ticker} is the clock. */
     List<EventLoop> loops();
 
+    /** Bounds what clients make the router hold. */
+    default Memory memory() { return Memory.UNBOUNDED; }
+
     /** Chance, for the calling thread. */
     RandomGenerator random();
 

@@ -16,6 +16,8 @@ public final class LoopFlush implements Runnable {
         this.loop = loop;
     }
 
+    EventLoop loop() { return loop; }
+
     void add(Outgoing outgoing) {
         dirty.add(outgoing);
         if (!scheduled) {

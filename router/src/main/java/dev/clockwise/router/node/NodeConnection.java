@@ -66,6 +66,11 @@ public final class NodeConnection {
     /** Ends a channel at the node that broke with calls unanswered. */
     private final Consumer<ConnectionId> killer;
 
+    /** Counts the large calls without a reply. A shared connection is never evicted. */
+    private final Memory.Account account;
+
+    private long heldBytes;
+
     private final PendingCalls calls;
     private final List<Runnable> onWritable = new ArrayList<>();
     private final List<Runnable> onSettled = new ArrayList<>();
@@ -113,6 +118,7 @@ public final class NodeConnection {
         this.topology = topology;
         this.observer = observer;
         this.once = killer != null;
+        this.account = dialer.memory().open(loop, once ? this::abort : null);
         this.killer = killer == null ? id -> {} : killer;
         this.doubtful = dialer.doubtful(address);
     }
@@ -235,6 +241,8 @@ public final class NodeConnection {
         call.deadline(now + options.replyTimeout().toNanos());
         if (closing || down) {
             call.fail(notSent());
+        } else if (call.size() >= Memory.STEP && !hold(call)) {
+            call.fail(errors.noRoom(call.size()));
         } else if (state == State.READY && link != null && !mustWait()) {
             calls.sent(call);
             link.send(call);
@@ -286,6 +294,20 @@ public final class NodeConnection {
         if (state == State.READY && pushes == null && protocol != protocol.control()) {
             doubtful.add(identity);
         }
+    }
+
+    /** Counts the bytes of a call until it ends. Returns false if there is no room. */
+    private boolean hold(Call call) {
+        int size = call.size();
+        if (!account.tryHold(heldBytes + size)) {
+            return false;
+        }
+        heldBytes += size;
+        call.whenOver(() -> {
+            heldBytes -= size;
+            account.hold(heldBytes);
+        });
+        return true;
     }
 
     private Failure notSent() {

@@ -32,6 +32,11 @@ record NodeErrors(Node node, NodeAddress address) {
                 this + " has " + waiting + " calls waiting, which is the limit: nothing was sent");
     }
 
+    /** Requests that wait for nodes fill their part of the memory. */
+    Failure noRoom(int bytes) {
+        return new Failure(Failure.Kind.OVERLOADED, "the router has no room for " + bytes + " more bytes on their way to " + this + ": nothing was sent; send it again later, or raise -Xmx");
+    }
+
     /** This happened after the call may have left. */
     Failure unknown(String what) {
         return new Failure(Failure.Kind.UNKNOWN, this + " " + what + ": nobody knows whether this was done");

@@ -53,16 +53,24 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private @Nullable Channel channel;
     private @Nullable Outgoing outgoing;
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
+    private final Memory memory;
+    private final Memory.Account account;
+
+    /** Whether the reply that arrives is dropped, because there is no room for it. */
+    private boolean skipping;
+
     private boolean over;
     private long readAt;
     private long calls;
 
-    NodeLink(Listener listener, LoopFlush flush, NodeProtocol protocol, Limits limits, Ticker clock) {
+    NodeLink(Listener listener, LoopFlush flush, NodeProtocol protocol, Limits limits, Memory memory, Ticker clock) {
+        this.memory = memory;
         this.listener = listener;
         this.flush = flush;
-        this.reader = protocol.replies(limits);
+        this.reader = protocol.replies(limits.withFrameBytes(Integer.MAX_VALUE));
+        this.account = memory.open(flush.loop(), this::skip);
  this.clock = clock;
-        this.mostBytes = limits.frameBytes();
+        this.mostBytes = Math.min(limits.frameBytes(), memory.largestReply());
         this.readAt = clock.nanoTime();
     }
 
@@ -139,11 +147,21 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         readAt = clock.nanoTime();
-        unread = Pieces.join(context.alloc(), unread, (ByteBuf) message, mostBytes);
+        memory.evict();
+        ByteBuf arrived = (ByteBuf) message;
+        long growth = Pieces.growth(unread, arrived, aim());
+        if (growth > 0 && !account.tryHold(unread.capacity() + growth)) {
+            skip();
+        }
+        unread = Pieces.join(context.alloc(), unread, arrived, aim());
         try {
             for (ByteBuf frame = reader.next(unread); frame != null; frame = reader.next(unread)) {
+                account.hold(0); // from here on its client holds it
                 if (over) {
                     frame.release();
+                } else if (skipping) {
+                    frame.release();
+                    skipped();
                 } else if (reader.isPush()) {
                     listener.pushed(this, frame);
                 } else {
@@ -154,6 +172,33 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             lose("it broke the protocol: " + breach.getMessage());
         }
         unread = Pieces.rest(unread);
+        if (skipping || reader.expected() > mostBytes) {
+            skip();
+        }
+        account.hold(unread.capacity());
+    }
+
+    private int aim() {
+        return skipping ? 0 : Pieces.aim(unread, reader.expected(), mostBytes);
+    }
+
+    /** Drops what has arrived of a reply. Its rest is dropped as it comes. */
+    private void skip() {
+        if (!over && unread.isReadable()) {
+            skipping = true;
+            reader.skip(unread);
+            unread = Pieces.rest(unread);
+            account.hold(unread.capacity());
+        }
+    }
+
+    private void skipped() {
+        skipping = false;
+        if (reader.isPush()) {
+            lose("the router has no room for one of its messages");
+        } else {
+            listener.received(this, reader.error(memory.replyRefusal()));
+        }
     }
 
     @Override
@@ -168,6 +213,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         lose("it closed the connection");
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
+        account.hold(0);
     }
 
     @Override

@@ -23,6 +23,15 @@ public interface NodeProtocol {
 
         /** Whether the last one was a message that the node sent by itself. */
         boolean isPush();
+
+        /** The reply that has begun has at least so many bytes. */
+        long expected();
+
+        /** Drops what has arrived of the reply that has begun. {@link #next} will return only its tail. */
+        void skip(ByteBuf bytes);
+
+        /** An error that stands for a skipped reply. The caller owns it. */
+        ByteBuf error(String text);
     }
 
     /** A new connection: what it tells the node about itself, and what it hears back. */

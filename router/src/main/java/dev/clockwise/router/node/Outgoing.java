@@ -1,5 +1,7 @@
 package dev.clockwise.router.node;
 
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
@@ -31,7 +33,7 @@ public final class Outgoing {
         int length = bytes.readableBytes();
         if (length > SMALL) {
             pass();
-            Future<?> unused = channel.write(bytes, channel.voidPromise());
+            Future<?> unused = channel.write(Pieces.tight(bytes), channel.voidPromise());
         } else {
             room(length).writeBytes(bytes);
             bytes.release();
@@ -51,6 +53,19 @@ public final class Outgoing {
         return batch;
     }
 
+    /** About how many bytes the socket has not taken yet. */
+    public long unwritten() {
+        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+        return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    }
+
+    /** Runs something when the socket has taken all bytes so far, or is closed. */
+    public void whenWritten(Runnable then) {
+        pass();
+        channel.write(Unpooled.EMPTY_BUFFER).addListener(done -> then.run());
+        touch();
+    }
+
     private void touch() {
         if (!dirty) {
             dirty = true;
@@ -60,7 +75,7 @@ public final class Outgoing {
 
     private void pass() {
         if (batch != null) {
-            Future<?> unused = channel.write(batch, channel.voidPromise());
+            Future<?> unused = channel.write(unwritten() > 0 ? Pieces.tight(batch) : batch, channel.voidPromise());
             batch = null;
         }
     }

@@ -7,24 +7,59 @@ import io.netty.buffer.Unpooled;
 /** Joins bytes that arrive a piece at a time. Stateless. */
 public final class Pieces {
 
+    /** One read from a socket has so many bytes at most. */
+    public static final int READ = 64 << 10;
+
     private Pieces() {}
 
+    /** How far a buffer should grow for a frame that has at least {@code expected} bytes and at most {@code limit}. */
+    public static int aim(ByteBuf unread, long expected, int limit) {
+        int size = (int) Math.min(limit, Math.max(expected, unread.readableBytes() * 3L / 2));
+        // The last read of a large frame may bring the beginning of the next.
+        return size > READ ? size + READ : size;
+    }
+
+    /** How many bytes {@link #join} will allocate. */
+    public static int growth(ByteBuf unread, ByteBuf arrived, int aim) {
+        int left = unread.readableBytes();
+        int more = arrived.readableBytes();
+        boolean fits = left == 0 || (!unread.isReadOnly() && unread.writableBytes() >= more);
+        return fits ? 0 : Math.max(aim, left + more);
+    }
+
+    /** How many bytes a buffer keeps in memory. A slice keeps all of the buffer that it was cut from. */
+    public static int weight(ByteBuf bytes) {
+        ByteBuf whole = bytes.unwrap();
+        return whole == null ? bytes.capacity() : weight(whole);
+    }
+
+    /** The same bytes, fit for waiting: a copy if they fill less than half of their buffer. Owns what it is given. */
+    public static ByteBuf tight(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        if (weight(bytes) / 2 <= length) {
+            return bytes;
+        }
+        ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer(length).writeBytes(bytes);
+        bytes.release();
+        return copy;
+    }
+
     /**
-     * What was not read, and what has arrived, as one buffer that the caller owns, as it owned both. Grows by doubling,
-     * so that a frame of many pieces is copied about twice; slices that were taken of the first stay as they are.
+     * What was not read, and what has arrived, as one buffer that the caller owns, as it owned both. Slices
+     * that were taken of the first stay as they are.
      *
-     * @param most no more than so many bytes are there to be read at a time, so that it need not grow beyond
+     * @param aim the size of a new buffer, if one is needed
      */
-    public static ByteBuf join(ByteBufAllocator allocator, ByteBuf unread, ByteBuf arrived, int most) {
+    public static ByteBuf join(ByteBufAllocator allocator, ByteBuf unread, ByteBuf arrived, int aim) {
         int left = unread.readableBytes();
         if (left == 0) {
             unread.release();
             return arrived;
         }
-        int more = arrived.readableBytes();
+        int growth = growth(unread, arrived, aim);
         ByteBuf joined = unread;
-        if (unread.isReadOnly() || unread.writableBytes() < more) {
-            joined = allocator.ioBuffer((int) Math.max(Math.min(2L * left, most), left + more));
+        if (growth > 0) {
+            joined = allocator.ioBuffer(growth);
             joined.writeBytes(unread);
             unread.release();
         }
@@ -36,7 +71,7 @@ public final class Pieces {
     /** What was not read, which the caller owns; lets go of a buffer that was read whole, as idle connections have many. */
     public static ByteBuf rest(ByteBuf unread) {
         if (unread.isReadable()) {
-            return unread;
+            return unread.readerIndex() > READ ? tight(unread) : unread;
         }
         unread.release();
         return Unpooled.EMPTY_BUFFER;

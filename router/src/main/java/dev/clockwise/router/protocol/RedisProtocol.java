@@ -64,6 +64,15 @@ public enum RedisProtocol implements NodeProtocol {
             public boolean isPush() {
                 return reader.isPush();
             }
+
+            @Override
+            public long expected() { return reader.expected(); }
+
+            @Override
+            public void skip(ByteBuf bytes) { reader.skip(bytes); }
+
+            @Override
+            public ByteBuf error(String text) { return write(out -> out.error(text)); }
         };
     }
 

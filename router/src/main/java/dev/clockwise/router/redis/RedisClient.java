@@ -1,5 +1,6 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.node.Pieces;
 import dev.clockwise.Node;
 import dev.clockwise.router.channels.Subscriptions;
 import dev.clockwise.router.client.ClientSession;
@@ -34,10 +35,17 @@ public final class RedisClient extends ClientSession {
     long publishedBy = -1;
 
     RedisClient(RedisCommands commands, Limits limits, ReplySink sink) {
-        super(commands.loop, commands.clients, commands.memory, commands.admission.rate(), sink);
+        super(commands.loop, commands.clients, commands.admission.rate(), sink);
         this.commands = commands;
-        this.requests = new RequestBuffer(commands.admission, limits);
+        this.requests = new RequestBuffer(commands.admission, limits, this::reserveOrEvict);
         this.transaction = new Transaction(this, commands.planner);
+    }
+
+    private boolean reserveOrEvict(long bytes) {
+        if (!reserve(bytes)) {
+            evict();
+        }
+        return !isClosed();
     }
 
     @Override
@@ -58,6 +66,9 @@ public final class RedisClient extends ClientSession {
         if (request == null) {
             return false;
         }
+        if (request.frame().readableBytes() > Pieces.READ) {
+            count(); // from here on the connection to its node holds it
+        }
         if (commands.serve(this, request)) {
             return true;
         }
@@ -68,7 +79,7 @@ public final class RedisClient extends ClientSession {
 
     @Override
     protected long requestBytes() {
-        return requests.bytes() + transaction.bytes() + commands.blocking.bytes(this) + (waiting == null ? 0 : waiting.frame().readableBytes());
+        return requests.bytes() + transaction.bytes() + commands.blocking.bytes(this) + subscriptions.bytes() + name.length() + (waiting == null ? 0 : Pieces.weight(waiting.frame()));
     }
 
     @Override
@@ -89,12 +100,12 @@ public final class RedisClient extends ClientSession {
             waiting = null;
         }
         requests.close();
+        name = "";
     }
 
     /** Tells the client of its own mistake, after the replies that it waits for, and ends. */
     public void refuse(String error) {
-        nextReply().error("ERR " + error);
-        end();
+        endWith("ERR " + error);
     }
 
     /** Values as bytes in the client's protocol. */

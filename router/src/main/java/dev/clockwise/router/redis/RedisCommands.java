@@ -2,7 +2,6 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.channels.SubscriptionHub;
-import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.PendingReply;
@@ -33,7 +32,6 @@ public final class RedisCommands {
     final Planner planner;
     final Clients<RedisClient> clients;
     final Admission admission;
-    final ClientMemory memory;
     final BlockingCommands blocking;
 
     private final Set<RedisClient> here = new LinkedHashSet<>();
@@ -43,14 +41,13 @@ public final class RedisCommands {
     private final KeyListing listing;
     private final SubscriptionHub hub;
 
-    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Scripts scripts, Clients<RedisClient> clients, Admission admission, ClientMemory.Budget budget) {
+    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Scripts scripts, Clients<RedisClient> clients, Admission admission) {
         this.loop = loop;
         this.planner = planner;
         this.learned = learned;
         this.scripts = scripts;
         this.clients = clients;
         this.admission = admission;
-        this.memory = new ClientMemory(budget, loop, here);
         this.local = new LocalCommands(clients, new Login(admission.users()));
         this.blocking = new BlockingCommands(loop, planner);
         this.listing = new KeyListing(planner);

@@ -1,6 +1,5 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
@@ -39,13 +38,9 @@ public final class RedisRouter implements AutoCloseable {
         fleet.loops().get(0).watch(scripts);
     }
 
-    /**
-     * Makes the part that serves the clients of one event loop.
-     *
-     * @param memory what the clients of all loops may make the router hold
-     */
-    public RedisCommands commands(FleetLoop loop, Admission admission, ClientMemory.Budget memory) {
-        return new RedisCommands(loop, new Planner(loop, policy, admission.together()), learned, scripts, clients, admission, memory);
+    /** Makes the part that serves the clients of one event loop. */
+    public RedisCommands commands(FleetLoop loop, Admission admission) {
+        return new RedisCommands(loop, new Planner(loop, policy, admission.together()), learned, scripts, clients, admission);
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */

@@ -1,5 +1,7 @@
 package dev.clockwise.router.redis;
 
+import io.netty.buffer.ByteBufAllocator;
+import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.route.Plan;
@@ -164,25 +166,33 @@ final class ReplyJoins {
         for (int part : partOfKey) {
             asked[part]++;
         }
+        long bytes = 16;
         List<List<ByteBuf>> elements = new ArrayList<>();
         for (int part = 0; part < replies.length; part++) {
             List<ByteBuf> of = isError(replies[part]) ? List.of() : valuesOf(replies[part], asked[part]);
             elements.add(of);
+            if (isError(replies[part]) && replies[part].toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE ")) {
+                return replies[part].retainedDuplicate();
+            }
+            bytes += (long) replies[part].readableBytes() * (isError(replies[part]) ? asked[part] : 1);
+        }
+        if (bytes > client.loop().memory().largestReply()) {
+            return client.error(client.loop().memory().replyRefusal());
         }
         int[] next = new int[replies.length];
-        return client.writing(out -> {
-            out.array(partOfKey.length);
-            for (int part : partOfKey) {
-                List<ByteBuf> of = elements.get(part);
-                if (!of.isEmpty()) {
-                    out.raw(of.get(next[part]++));
-                } else if (isError(replies[part])) {
-                    out.raw(replies[part]);
-                } else {
-                    out.error(PendingReply.NO_SUCH_REPLY);
-                }
+        ByteBuf joined = ByteBufAllocator.DEFAULT.ioBuffer((int) bytes);
+        RespWriter out = new RespWriter(joined, client.version()).array(partOfKey.length);
+        for (int part : partOfKey) {
+            List<ByteBuf> of = elements.get(part);
+            if (!of.isEmpty()) {
+                out.raw(of.get(next[part]++));
+            } else if (isError(replies[part])) {
+                out.raw(replies[part]);
+            } else {
+                out.error(PendingReply.NO_SUCH_REPLY);
             }
-        });
+        }
+        return joined;
     }
 
     /** The values of a reply; none if it has another number of them than were asked for. */

@@ -1,5 +1,7 @@
 package dev.clockwise.router.redis;
 
+import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
 import dev.clockwise.router.node.Pieces;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Request;
@@ -24,7 +26,15 @@ final class RequestBuffer {
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
     private long requests;
 
-    RequestBuffer(Admission admission, Limits limits) {
+    /** What came behind {@link #unread}. It is joined only when needed, so a long pipeline is never one buffer. */
+    private final ArrayDeque<ByteBuf> later = new ArrayDeque<>(1);
+
+    private long laterBytes;
+    private final LongPredicate room;
+
+    /** {@code room} is asked before so many more bytes are taken. If it refuses, it closes this. */
+    RequestBuffer(Admission admission, Limits limits, LongPredicate room) {
+        this.room = room;
         this.loginRequired = admission.users().areRequired();
         this.limits = limits;
         
@@ -39,23 +49,45 @@ final class RequestBuffer {
 
     /** Bytes have arrived, which this owns. */
     void add(ByteBuf bytes) {
-        unread = Pieces.join(ByteBufAllocator.DEFAULT, unread, bytes, limits.frameBytes());
+        ByteBuf last = later.peekLast();
+        if (last == null && !unread.isReadable()) {
+            unread.release();
+            unread = bytes;
+        } else if (last != null && last.isWritable(bytes.readableBytes())) {
+            last.writeBytes(bytes);
+            bytes.release();
+        } else if (last == null || room.test(bytes.capacity())) {
+            later.add(bytes);
+            laterBytes += bytes.capacity();
+        } else {
+            bytes.release();
+        }
     }
 
     /** The next request; null where it has not arrived whole. */
     @Nullable
     Request next() {
         Request request = reader.read(unread);
-        if (request == null) {
-            unread = Pieces.rest(unread);
-        } else {
+        while (request == null && !later.isEmpty()) {
+            // A client gets memory for what it has sent, not for what it announces.
+            int aim = Pieces.aim(unread, Math.min(reader.expected(), 2L * unread.readableBytes()), limits.frameBytes());
+            int growth = Pieces.growth(unread, later.getFirst(), aim);
+            if (growth > 0 && !room.test(growth)) {
+                return null;
+            }
+            laterBytes -= later.getFirst().capacity();
+            unread = Pieces.join(ByteBufAllocator.DEFAULT, unread, later.removeFirst(), aim);
+            request = reader.read(unread);
+        }
+        unread = Pieces.rest(unread);
+        if (request != null) {
             requests++;
         }
         return request;
     }
 
-    /** How many bytes wait here. */
-    int bytes() { return unread.readableBytes(); }
+    /** How much memory it holds, in bytes. */
+    long bytes() { return unread.capacity() + laterBytes + reader.heldBytes(); }
 
     /** Whether bytes of a request are there that is not whole, once all that are have been read. */
     boolean isAmidRequest() {
@@ -83,6 +115,9 @@ final class RequestBuffer {
 
     /** Lets go of what was not read. */
     void close() {
+        later.forEach(ByteBuf::release);
+        later.clear();
+        reader = reader();
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
     }

@@ -34,7 +34,7 @@ final class Transaction {
     /** So many bytes of commands wait here at most. */
     private static final int MOST_EARLY = 1 << 20;
 
-    /** About what remembering a key costs beside its bytes. */
+    /** About what remembering a key or a command costs beside its bytes. */
     private static final int KEY_OVERHEAD = 24;
 
     private final RedisClient client;
@@ -153,7 +153,7 @@ private boolean switched;
             if (bytes + request.frame().readableBytes() > MOST_EARLY) {
                 throw new RefusedException("ERR the commands of a transaction before its first key must have at most " + MOST_EARLY + " bytes together: name a key first");
             }
-            bytes += request.frame().readableBytes();
+            bytes += request.frame().readableBytes() + KEY_OVERHEAD;
             early.add(ByteBufUtil.getBytes(request.frame()));
         }
         answer(pending, "QUEUED");
@@ -325,6 +325,8 @@ private boolean switched;
 
     /** The client is gone. */
     void close() {
+        early.clear();
+        keys = new ArrayList<>();
         if (pinned != null) {
             pinned.abort();
         }

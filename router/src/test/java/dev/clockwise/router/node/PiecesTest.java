@@ -14,7 +14,18 @@ class PiecesTest {
     }
 
     private static ByteBuf join(ByteBuf unread, int count, int most) {
-        return Pieces.join(ByteBufAllocator.DEFAULT, unread, bytes(count), most);
+        return Pieces.join(ByteBufAllocator.DEFAULT, unread, bytes(count), Pieces.aim(unread, 2L * unread.readableBytes(), most));
+    }
+
+    @Test
+    void aSmallSliceThatWaitsLetsGoOfItsBuffer() {
+        ByteBuf whole = ByteBufAllocator.DEFAULT.ioBuffer(Pieces.READ).writeZero(3000);
+        ByteBuf slice = whole.readRetainedSlice(3000);
+        assertThat(Pieces.weight(slice)).isEqualTo(Pieces.READ);
+        ByteBuf tight = Pieces.tight(slice);
+        assertThat(Pieces.weight(tight)).isEqualTo(3000);
+        assertThat(whole.release()).isTrue();
+        tight.release();
     }
 
     @Test

@@ -2,7 +2,6 @@ package dev.clockwise.router.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
@@ -131,7 +130,7 @@ class GatheringTest {
                 Sink sink = new Sink();
                 RedisClient session = in(
                         loop,
-                        () -> router.commands(loop, Admission.OPEN, new ClientMemory.Budget(Long.MAX_VALUE, 1)).open(
+                        () -> router.commands(loop, Admission.OPEN).open(
                                 Limits.DEFAULT,
                                 sink));
                 ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));

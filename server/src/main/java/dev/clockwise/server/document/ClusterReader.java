@@ -151,7 +151,7 @@ final class ClusterReader {
         if (bytes > ClientLimits.MOST_REQUEST_BYTES) {
             throw limits.error(
                     "request",
-                    "request of limits of a cluster must be at most a quarter of the memory that java has, here "
+                    "request of limits of a cluster must be at most an eighth of the memory that java has, here "
                             + Quantities.bytes(ClientLimits.MOST_REQUEST_BYTES) + " (was " + Quantities.bytes(bytes)
                             + "): lower it, or start java with a larger -Xmx");
         }

@@ -1,6 +1,5 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.client.ClientMemory;
 import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.redis.Admission;
@@ -40,14 +39,13 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
         Users users = options.users().isEmpty() ? Users.NONE : new PasswordUsers(options.users(), passwords, refusals);
         Admission admission = new Admission(users, options.limits().rate(), options.together());
         List<FleetLoop> loops = router.fleet().loops();
-// Clients may make the router hold a quarter of its memory.
-ClientMemory.Budget memory = new ClientMemory.Budget(Runtime.getRuntime().maxMemory() / 4, loops.size());
+
         for (FleetLoop loop : loops) {
             servicesByLoop.put(
                     loop.loop(),
                     new LoopServices(
                             loop,
-                            router.commands(loop, admission, memory),
+                            router.commands(loop, admission),
                             new TimeoutSweep(loop.loop(), options.limits().shortest())));
         }
     }

@@ -1,5 +1,6 @@
 package dev.clockwise.server.front;
 
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.wire.Limits;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +31,11 @@ public record ClientLimits(
     private static final int FRAMING = 64 << 10;
 
     /**
-     * The longest argument that may be allowed: as in Redis 512 MiB, where that is a quarter of the memory that this
+     * The longest argument that may be allowed: as in Redis 512 MiB, where that is an eighth of the memory that this
      * process has for such bytes, for a request is held whole, and copied while it grows.
      */
     public static final int MOST_REQUEST_BYTES =
-            mostRequestBytes(Runtime.getRuntime().maxMemory());
+            Memory.PROCESS.largestValue();
 
     /**
      * 20,000 clients, requests as large as they may be within 30 s, 64 MiB unread for 60 s, any rate, idle as
@@ -50,9 +51,7 @@ public record ClientLimits(
             Duration.ofSeconds(10),
             Duration.ofSeconds(30));
 
-    static int mostRequestBytes(long memory) {
-        return (int) Math.min(512 << 20, memory / 4);
-    }
+    
 
     /** What a request may ask memory for. */
     public Limits ofRequests() {

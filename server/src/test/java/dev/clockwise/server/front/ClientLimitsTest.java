@@ -2,6 +2,7 @@ package dev.clockwise.server.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.node.Memory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -9,9 +10,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClientLimitsTest {
 
     @ParameterizedTest
-    @CsvSource({"64, 16", "512, 128", "2048, 512", "8192, 512", "9000000000, 512"})
-    void aRequestHasAQuarterOfTheMemoryAtMost(long memory, int request) {
-        assertThat(ClientLimits.mostRequestBytes(memory << 20)).isEqualTo(request << 20);
+    @CsvSource({"64, 8", "512, 64", "4096, 512", "8192, 512", "9000000000, 512"})
+    void aRequestHasAnEighthOfTheMemoryAtMost(long memory, int request) {
+        assertThat(new Memory(memory << 20).largestValue()).isEqualTo(request << 20);
     }
 
     @Test

@@ -29,6 +29,7 @@ public final class ReplyReader {
      */
 
     private static final int NONE = -1;
+    private static final int LONGER_THAN_A_LENGTH = 32;
 
     private final int frameBytes;
     private long lacking = 1;
@@ -99,6 +100,31 @@ public final class ReplyReader {
     /** Whether bytes of a frame have arrived that is not whole. */
     public boolean isAmidFrame(ByteBuf in) {
         return at > 0 || in.isReadable();
+    }
+
+    /** The frame that has begun has at least so many bytes. */
+    public long expected() {
+        return (long) at + (blob == NONE ? searched : blob + 2);
+    }
+
+    /**
+     * Drops most of what has arrived of a frame that is not whole. {@link #read} still finds the end of that frame, but
+     * returns only its tail.
+     */
+    public void skip(ByteBuf in) {
+        in.skipBytes(at);
+        at = 0;
+        if (blob != NONE) {
+            int dropped = Math.min(blob, in.readableBytes());
+            in.skipBytes(dropped);
+            blob -= dropped;
+        } else if (searched > LONGER_THAN_A_LENGTH) {
+            // A long line keeps its type and its end.
+            byte first = in.getByte(in.readerIndex());
+            in.skipBytes(searched - LONGER_THAN_A_LENGTH);
+            in.setByte(in.readerIndex(), first);
+            searched = LONGER_THAN_A_LENGTH;
+        }
     }
 
     /** Reads a line; false where it has not arrived whole. */

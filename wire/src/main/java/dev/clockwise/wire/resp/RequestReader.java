@@ -76,6 +76,16 @@ public final class RequestReader {
         return in.isReadable();
     }
 
+    /** The request that has begun has at least so many bytes. */
+    public long expected() {
+        return (long) at + (length == NONE ? 0 : length + 2);
+    }
+
+    /** How many bytes the reader needs to remember the arguments of the request that has begun. */
+    public long heldBytes() {
+        return arguments == 0 ? 0 : (long) Integer.BYTES * bounds.length;
+    }
+
     private @Nullable Request next(ByteBuf in) {
         while (in.isReadable()) {
             if (announced == NONE && in.getByte(in.readerIndex()) != '*') {

@@ -1,0 +1,176 @@
+package dev.clockwise.router.node;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One bound over all bytes that clients make the router hold. Each holder has an {@link Account}. When one grows and the
+ * sum is above the bound, the largest of the others are evicted. Safe for any thread.
+ */
+public final class Memory {
+    /** The memory of this process. All threads and clusters share it. */
+    public static final Memory PROCESS = new Memory(Runtime.getRuntime().maxMemory());
+
+    /** For a program that is its own client: it asked for all these bytes itself. */
+    public static final Memory UNBOUNDED = new Memory(Long.MAX_VALUE);
+
+    /** Accounts count in these steps. So small commands touch nothing that threads share. */
+    public static final int STEP = 4 << 10;
+
+    /** What a request has beside its longest value. */
+    private static final int FRAMING = 64 << 10;
+
+    private final long eighth;
+    private final long bound;
+
+    /** The most for one account: the largest value, its copy, and a little more. */
+    private final long share;
+
+    private final AtomicLong total = new AtomicLong();
+
+    /** The part of the total that cannot be evicted. */
+    private final AtomicLong fixed = new AtomicLong();
+
+    private final Set<Account> holders = ConcurrentHashMap.newKeySet();
+
+    /** Accounts that their own threads have yet to evict. */
+    private final Set<Account> chosen = ConcurrentHashMap.newKeySet();
+
+    /** The bounds for a process with so many bytes. The rest is for copies and for the allocator. */
+    public Memory(long bytes) {
+        eighth = bytes / 8;
+        bound = 3 * eighth;
+        share = bound / 4 * 3;
+    }
+
+    /** How many bytes all may hold together. */
+    public long bound() {
+        return bound;
+    }
+
+    /** How many bytes one may hold. */
+    public long share() {
+        return share;
+    }
+
+    /** The largest value that can be written and read, in bytes. Redis allows 512 MiB. */
+    public int largestValue() {
+        return (int) Math.min(512 << 20, eighth);
+    }
+
+    
+
+    /** The largest reply, in bytes. It is larger than any request. */
+    public int largestReply() {
+        return largestValue() + 2 * FRAMING;
+    }
+
+    /** The error in place of a reply that was dropped. */
+    public String replyRefusal() {
+        return "TOOLARGE the router has no room for this reply (one may have " + largestReply() + " bytes, all together " + bound
+                + "): the command was carried out; ask for less at a time, or raise -Xmx";
+    }
+
+    /** A new account. {@code evict} lets go of what it holds, and is null if that is impossible. */
+    public Account open(EventExecutor loop, @Nullable Runnable evict) {
+        return new Account(loop, evict);
+    }
+
+    /** Evicts the chosen accounts of the calling thread. Call it before more is read, and never within a command. */
+    public void evict() {
+        if (chosen.isEmpty()) {
+            return;
+        }
+        for (Account account : List.copyOf(chosen)) {
+            if (account.evict != null && account.loop.inEventLoop()) {
+                try {
+                    // It may have passed its bytes on since it was chosen.
+                    if (account.bytes > account.bytesWhenChosen / 2) {
+                        account.evict.run();
+                    }
+                } finally {
+                    chosen.remove(account);
+                }
+            }
+        }
+    }
+
+    private synchronized void makeRoom(Account growing) {
+        while (total.get() - chosen.stream().mapToLong(account -> account.bytes).sum() > bound) {
+            Account largest = growing;
+            long most = growing.bytes > share ? growing.bytes : 0;
+            for (Account other : holders) {
+                if (other.bytes > most && other != growing && !chosen.contains(other)) {
+                    largest = other;
+                    most = other.bytes;
+                }
+            }
+            // Many small holders do not pay for a large one.
+            if (most < growing.bytes / 64 && growing.evict != null) {
+                largest = growing;
+            }
+            largest.bytesWhenChosen = largest.bytes;
+            if (largest.evict == null || !chosen.add(largest)) {
+                return;
+            }
+            try {
+                largest.loop.execute(this::evict);
+            } catch (RejectedExecutionException ended) {
+                largest.hold(0);
+                chosen.remove(largest);
+            }
+        }
+    }
+
+    /** What one client or one connection holds. It needs no closing once it holds nothing. Used in one event loop. */
+    public final class Account {
+        private final EventExecutor loop;
+        private final @Nullable Runnable evict;
+        private volatile long bytes;
+        private volatile long bytesWhenChosen;
+
+        private Account(EventExecutor loop, @Nullable Runnable evict) {
+            this.loop = loop;
+            this.evict = evict;
+        }
+
+        /** It holds so many bytes now. */
+        public void hold(long now) {
+            long before = bytes;
+            long after = now & -STEP;
+            if (after == before) {
+                return;
+            }
+            bytes = after;
+            if (evict == null) {
+                fixed.addAndGet(after - before);
+            } else if (before == 0) {
+                holders.add(this);
+            } else if (after == 0) {
+                holders.remove(this);
+            }
+            if (total.addAndGet(after - before) > bound && after > before) {
+                makeRoom(this);
+            }
+        }
+
+        /** Asks before it takes more. If it may, it holds so many bytes now. */
+        public boolean tryHold(long wanted) {
+            long more = wanted - bytes;
+            // What cannot be evicted leaves room for other nodes and for smaller requests.
+            long claimed = evict == null ? fixed.get() + more + Math.min(wanted, 8 * more) : wanted;
+            // Other threads need a moment to evict. Large steps must not outrun them.
+            boolean outruns = more > eighth / 16 && total.get() + more > bound + 2 * eighth;
+            if (claimed > share || outruns) {
+                return false;
+            }
+            hold(wanted);
+            return true;
+        }
+    }
+}

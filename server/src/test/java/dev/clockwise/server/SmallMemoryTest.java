@@ -1,0 +1,245 @@
+package dev.clockwise.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients ask a router with 256 MiB for more than it has. They are refused, and the others are served. */
+@Tag("long")
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SmallMemoryTest {
+    private static final int MIB = 1 << 20;
+    private static final String OK = "+OK\r\n";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<Talk> clients = new ArrayList<>();
+    private RedisServer a;
+    private RedisServer b;
+    private Topology topology;
+    private SmallRouter router;
+
+    @BeforeEach
+    void start() throws Exception {
+        a = RedisServer.start();
+        b = RedisServer.start();
+        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(List.of(a.port(), b.port())));
+        router = new SmallRouter(folder, topology, 8);
+    }
+
+    @AfterEach
+    void close(TestInfo test) throws IOException {
+        try {
+            System.out.println(test.getDisplayName() + ": " + router.usedMebibytes() + " MiB in use, at most " + router.peakResidentMebibytes() + " MiB resident");
+        } finally {
+            router.close();
+            a.close();
+            b.close();
+            for (Talk client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    private Talk client() throws IOException {
+        Talk client = router.talk();
+        clients.add(client);
+        return client;
+    }
+
+    private String keyOf(String node) {
+        return IntStream.range(0, 100).mapToObj(i -> "k" + i).filter(key -> Placement.of(topology).owner(key).id().equals(node)).findFirst().orElseThrow();
+    }
+
+    private static byte[] set(String key, int bytes) {
+        return Talk.request(Talk.words("SET " + key + " " + "v".repeat(bytes)));
+    }
+
+    /** The beginning of the next reply. */
+    private static String read(Talk client) throws IOException {
+        byte[] reply = client.read();
+        return new String(reply, 0, Math.min(400, reply.length), ISO_8859_1);
+    }
+
+    private static void writeAndRead(Talk client, String key, int bytes) throws IOException {
+        client.send(set(key, bytes));
+        assertThat(read(client)).isEqualTo(OK);
+        client.send("GET", key);
+        assertThat(Arrays.mismatch(client.readBytes(), "v".repeat(bytes).getBytes(ISO_8859_1))).isEqualTo(-1);
+    }
+
+    private void othersAreServed() throws IOException {
+        String key = "other{" + keyOf("a") + "}";
+        for (int i = 0; i < 250; i++) {
+            writeAndRead(client(), key, 100_000);
+        }
+        writeAndRead(client(), key, 2 * MIB);
+    }
+
+    @ParameterizedTest(name = "half-sent requests of {0} MiB")
+    @ValueSource(ints = {1, 20})
+    void halfSentRequests(int mebibytes) throws IOException {
+        byte[] whole = set("half", mebibytes * MIB);
+        byte[] begin = Arrays.copyOf(whole, whole.length - 2);
+        for (int i = 0; i < 400 / mebibytes; i++) {
+            client().send(begin);
+        }
+        List<Talk> greedy = List.copyOf(clients);
+        othersAreServed();
+        for (Talk client : greedy) {
+            client.send(new byte[] {'\r', '\n'});
+            assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED this client");
+        }
+    }
+
+    @Test
+    void queuedTransactions() throws IOException {
+        byte[] echo = Talk.request(Talk.words("ECHO " + "v".repeat(1_000_000)));
+        for (int i = 0; i < 400; i++) {
+            Talk client = client();
+            assertThat(client.ask("MULTI")).isEqualTo(OK);
+            client.send(echo);
+            assertThat(read(client)).isEqualTo("+QUEUED\r\n");
+        }
+        List<Talk> greedy = List.copyOf(clients);
+        othersAreServed();
+        for (Talk client : greedy) {
+            assertThat(client.ask("DISCARD")).containsAnyOf(OK, "-OVERLOADED this client");
+        }
+    }
+
+    @Test
+    void aReplyThatIsTooLargeFailsAlone() throws IOException {
+        Talk client = client();
+        writeAndRead(client, keyOf("a"), MIB);
+        writeAndRead(client, keyOf("b"), MIB);
+        String one = " " + keyOf("a");
+        String both = one + " " + keyOf("b");
+        int count = 0;
+        for (String keys : List.of(one.repeat(150), both.repeat(75), both.repeat(25))) {
+            // The write is behind it on the shared connection. It would fail if that broke.
+            client.send(("MGET" + keys + "\r\nINCR n{" + keyOf("a") + "}\r\n").getBytes(ISO_8859_1));
+            assertThat(read(client)).startsWith("-TOOLARGE ");
+            assertThat(client.readNumber()).isEqualTo(++count);
+        }
+        assertThat(client.ask(Talk.words("MGET" + both.repeat(15))).length).isGreaterThan(30 * MIB);
+        client.send("EVAL", "return {ok=string.rep('x',40000000)}", "1", keyOf("a"));
+        assertThat(read(client)).startsWith("-TOOLARGE ");
+        othersAreServed();
+    }
+
+    @Test
+    void whatCanBeWrittenCanBeRead() throws IOException {
+        long limit = 0;
+        for (int mebibytes : new int[] {34, 60}) {
+            Talk client = client();
+            client.send(set("k", mebibytes * MIB));
+            String refusal = read(client);
+            assertThat(refusal).startsWith("-ERR Protocol error: a frame must be at most ");
+            limit = Long.parseLong(refusal.replaceAll("\\D", ""));
+        }
+        assertThat(limit).isGreaterThan(30 * MIB);
+        for (int i = 0; i < 3; i++) {
+            writeAndRead(client(), "k", (int) limit - "*3..$3..SET..$1..k..$12345678....".length());
+        }
+    }
+
+    @Test
+    void aPipelineOfLargeRepliesKeepsItsConnection() throws IOException {
+        writeAndRead(client(), "k", 30 * MIB);
+        Talk client = client();
+        client.send(("GET k\r\n".repeat(6) + "RPUSH done{k} 1\r\n").getBytes(ISO_8859_1));
+        assertThat(client().ask("BLPOP done{k} 0")).startsWith("*2");
+        assertThat(read(client)).startsWith("$");
+        for (int i = 1; i < 6; i++) {
+            assertThat(read(client)).containsAnyOf("$" + 30 * MIB, "-TOOLARGE ");
+        }
+        assertThat(client.readNumber()).isOne();
+    }
+
+    @Test
+    void commandsThatBlock() throws IOException {
+        byte[] request = Talk.request(Talk.words("BLPOP {k}" + "k".repeat(6 * MIB) + " 0"));
+        for (int i = 0; i < 50; i++) {
+            client().send(request);
+        }
+        othersAreServed();
+    }
+
+    @Test
+    void repliesThatNobodyReads() throws IOException {
+        writeAndRead(client(), keyOf("a"), 10 * MIB);
+        for (int i = 0; i < 40; i++) {
+            client().send("GET", keyOf("a"));
+        }
+        othersAreServed();
+    }
+
+    @Test
+    void requestsForANodeThatHangs() throws Exception {
+        byte[] request = set(keyOf("b"), MIB);
+        b.signal("STOP");
+        for (int i = 0; i < 400; i++) {
+            client().send(request);
+        }
+        List<Talk> greedy = List.copyOf(clients);
+        othersAreServed();
+        b.signal("CONT");
+        for (Talk client : greedy) {
+            assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED ", "-NODEDOWN ", "-OUTCOMEUNKNOWN ");
+        }
+    }
+
+    private Talk sendGets(int thousands) throws IOException {
+        Talk client = client();
+        writeAndRead(client, "user:1234567", 100);
+        byte[] thousand = "*2\r\n$3\r\nGET\r\n$12\r\nuser:1234567\r\n".repeat(1000).getBytes(ISO_8859_1);
+        for (int i = 0; i < thousands; i++) {
+            client.send(thousand);
+        }
+        return client;
+    }
+
+    @Test
+    void aMillionRequestsBeforeTheFirstReplyIsRead() throws IOException {
+        Talk client = sendGets(1000);
+        long bytes = 0;
+        for (int i = 0; i < 1_000_000; i++) {
+            bytes += client.readBytes().length;
+        }
+        assertThat(bytes).isEqualTo(100_000_000);
+    }
+
+    @Test
+    void fiveMillionAreRefusedInWords() throws IOException {
+        Talk client = sendGets(5000);
+        String reply = read(client);
+        while (reply.startsWith("$100\r\n")) {
+            reply = read(client);
+        }
+        assertThat(reply).startsWith("-OVERLOADED this client");
+        assertThat(client.isClosed()).isTrue();
+    }
+}

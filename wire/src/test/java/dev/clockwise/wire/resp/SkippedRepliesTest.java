@@ -1,0 +1,28 @@
+package dev.clockwise.wire.resp;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.wire.Limits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import org.junit.jupiter.api.Test;
+
+class SkippedRepliesTest {
+    @Test
+    void aSkippedReplyEndsAtItsEndInAnyPieces() {
+        String reply = "|1\r\n+a\r\n:1\r\n*4\r\n$100\r\n" + "\r\n".repeat(51) + "-" + "x\ry\n".repeat(30) + "\r\n$0\r\n\r\n%1\r\n_\r\n$-1\r\n";
+        byte[] bytes = (reply + "+next\r\n").getBytes(US_ASCII);
+        for (int piece = 1; piece < bytes.length; piece++) {
+            ReplyReader reader = new ReplyReader(Limits.DEFAULT);
+            ByteBuf in = Unpooled.copiedBuffer(bytes).writerIndex(0);
+            while (reader.read(in) == null) {
+                reader.skip(in);
+                assertThat(in.readableBytes()).isLessThanOrEqualTo(32);
+                in.writerIndex(Math.min(bytes.length, in.writerIndex() + piece));
+            }
+            assertThat(in.readerIndex()).isEqualTo(reply.length());
+            assertThat(reader.read(in.writerIndex(bytes.length))).isEqualTo(Unpooled.copiedBuffer("+next\r\n", US_ASCII));
+        }
+    }
+}
