@@ -203,7 +203,7 @@ class AuditCommandTest {
         await().atMost(PATIENCE).untilAsserted(() -> {
             for (Node node : now.nodes()) {
                 try (Talk talk = new Talk(NodeAddress.of(node).port())) {
-                    assertThat(talk.ask("CLIENT LIST")).doesNotContain("changing").contains(node.isActive() ? ",epoch:" + now.epoch() : "");
+                    assertThat(talk.ask("CLIENT LIST")).doesNotContain("changing").contains(node.isActive() ? ",version:" + now.epoch() : "");
                 }
             }
         });

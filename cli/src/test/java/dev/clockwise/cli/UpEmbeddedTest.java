@@ -4,9 +4,17 @@ import java.net.Socket;
 import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.Store;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +59,7 @@ class UpEmbeddedTest {
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("PATH", folder.toString());
+        builder.environment().put("CLOCKWISE_STATE", folder.resolve("state").toString());
         builder.environment().remove("CLOCKWISE_REDIS");
         Process process = builder.start();
         started.add(process);
@@ -154,5 +164,30 @@ class UpEmbeddedTest {
         assertThat(file).content().contains("redis://127.0.0.1:").doesNotContain("embedded");
         signal(up, "kill -TERM ");
         assertThat(up.waitFor()).isEqualTo(143);
+    }
+
+    @Test
+    @Tag("long")
+    void aStoreTakesNoEmbeddedNodeAndItsCopyOutlivesARestart() throws Exception {
+        try (EtcdEnsemble etcd = EtcdEnsemble.start(1);
+                RedisServer redis = RedisServer.start();
+                Store store = Stores.open("etcd://127.0.0.1:" + etcd.ports().get(0) + "/cache")) {
+            Revision first = Revision.of(Topology.of(Node.of("a").withAddress("127.0.0.1:" + redis.port())));
+            StoreSource.create(store, first, "test", false);
+            Process up = up("-t", store.name(), "--port", "0", "--admin-port", "off", "--threads", "1");
+            try (Talk client = connect(up, "serving");
+                    TopologySource source = TopologySource.open(store.name())) {
+                source.propose(1, first.then(Topology.of(Node.of("a").withAddress("embedded"))), "test").toCompletableFuture().get();
+                assertThat(up.inputReader(StandardCharsets.UTF_8).lines().anyMatch(line -> line.contains("embedded works only in a file"))).isTrue();
+                etcd.kill(0);
+                assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+            }
+            up.destroyForcibly().waitFor();
+            Path document = Files.writeString(folder.resolve("server.yaml"),
+                    "clockwise: 1\nadmin: off\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: '" + store.name() + "' }]");
+            try (Talk client = connect(up("-c", document.toString()), "serving")) {
+                assertThat(client.ask("INCR k")).isEqualTo(":2\r\n");
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class Audit implements AutoCloseable {
     private static final int BYTES_BESIDE_A_KEY = 96;
     private static final int EXAMPLES = 3;
 
+    private final Revision revision;
     private final Placement placement;
     private final Nodes nodes;
     private final List<Server> servers = new ArrayList<>();
@@ -81,7 +83,8 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    private Audit(Placement placement, Nodes nodes) {
+    private Audit(Revision revision, Placement placement, Nodes nodes) {
+        this.revision = revision;
         this.placement = placement;
         this.nodes = nodes;
     }
@@ -93,9 +96,9 @@ public final class Audit implements AutoCloseable {
      * @param options changes how nodes are reached
      * @throws IllegalArgumentException if a node has no Redis address
      */
-    public static Audit walk(Placement placement, long budget, UnaryOperator<NodeOptions> options) {
+    public static Audit walk(Revision revision, Placement placement, long budget, UnaryOperator<NodeOptions> options) {
         Topology topology = placement.topology();
-        Audit audit = new Audit(placement, Nodes.open(topology.nodes(), topology.epoch(), options));
+        Audit audit = new Audit(revision, placement, Nodes.open(topology.nodes(), revision.version(), options));
         try {
             audit.identify();
             audit.servers.forEach(server -> server.attempt(() -> audit.scan(server, budget)));
@@ -156,7 +159,7 @@ public final class Audit implements AutoCloseable {
      * @param trusted whether to go on where no router confirms the topology. A router that contradicts always stops it.
      */
     public Removal removal(BooleanSupplier unchanged, boolean trusted) {
-        return new Removal(placement.topology(), servers, unchanged, trusted);
+        return new Removal(revision, servers, unchanged, trusted);
     }
 
     @Override

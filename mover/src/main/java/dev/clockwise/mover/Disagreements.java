@@ -14,7 +14,7 @@ final class Disagreements {
 
     private static final int MOST = 10_000;
 
-    private record Pair(long ownEpoch, String router, long epoch) {}
+    private record Pair(long ownVersion, String router, long version) {}
 
     private final String self;
     private final Consumer<String> log;
@@ -37,19 +37,19 @@ final class Disagreements {
             firstSeen.clear();
             told.clear();
         }
-        long epoch = own.get(0).epoch();
+        long version = own.get(0).version();
         for (Nameplate other : plates) {
-            if (own.stream().anyMatch(plate -> plate.epoch() == other.epoch() && plate.serves().equals(other.serves()))) {
+            if (own.stream().anyMatch(plate -> plate.version() == other.version() && plate.serves().equals(other.serves()))) {
                 continue;
             }
-            Pair pair = new Pair(epoch, other.router(), other.epoch());
+            Pair pair = new Pair(version, other.router(), other.version());
             long seconds = second - firstSeen.computeIfAbsent(pair, absent -> second);
-            if ((other.epoch() == epoch || seconds >= LONG_SECONDS) && told.add(pair)) {
-                String what = other.epoch() == epoch
-                        ? "serves another topology under the same epoch " + epoch
-                        : "has served epoch " + other.epoch() + " for " + seconds + " s, while this router serves epoch " + epoch;
+            if ((other.version() == version || seconds >= LONG_SECONDS) && told.add(pair)) {
+                String what = other.version() == version
+                        ? "serves another topology under the same version " + version
+                        : "has served version " + other.version() + " for " + seconds + " s, while this router serves version " + version;
                 log.accept("router " + other.router() + " at node " + node.quotedId() + " " + what
-                        + ": clients may miss each other's writes; give all routers the same topology, with a higher epoch");
+                        + ": clients may miss each other's writes; give all routers the same topology, with a higher version");
             }
         }
     }

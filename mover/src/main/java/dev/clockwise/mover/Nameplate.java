@@ -4,9 +4,9 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,14 +19,14 @@ import java.util.regex.Pattern;
  * @param serves the {@linkplain #role role} of this server, {@link #CHANGING} or {@link #UNTOLD}
  * @param standInMillis how long keys live that the router writes at stand-ins; 0 if it does not reroute
  */
-record Nameplate(String router, String serves, long epoch, long standInMillis) {
+record Nameplate(String router, String serves, long version, long standInMillis) {
     static final String CHANGING = "changing";
 
     /** The router is connected, but it shows no plate. */
     static final String UNTOLD = "";
 
     private static final Pattern NAME = Pattern.compile(
-            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),epoch:(\\d{1,18}),stand-in:(\\d{1,18}))? ");
+            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,18}),stand-in:(\\d{1,18})|,version:(\\d{1,18}))? ");
 
     /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
     static String role(Topology topology, Node node) {
@@ -36,20 +36,20 @@ record Nameplate(String router, String serves, long epoch, long standInMillis) {
     /** The routers in a reply to {@code CLIENT LIST}. */
     static List<Nameplate> in(String clients) {
         List<Nameplate> plates = new ArrayList<>();
-        Set<String> silent = new LinkedHashSet<>();
+        Map<String, Long> silent = new LinkedHashMap<>();
         for (Matcher name = NAME.matcher(clients); name.find(); ) {
             if (name.group(2) != null) {
                 plates.add(new Nameplate(name.group(1), name.group(2), Long.parseLong(name.group(3)), Long.parseLong(name.group(4))));
             } else if (!name.group(1).startsWith(Nodes.MOVER)) {
-                silent.add(name.group(1));
+                silent.merge(name.group(1), name.group(5) == null ? 0 : Long.parseLong(name.group(5)), Math::max);
             }
         }
         plates.forEach(plate -> silent.remove(plate.router()));
-        silent.forEach(router -> plates.add(new Nameplate(router, UNTOLD, 0, 0)));
+        silent.forEach((router, version) -> plates.add(new Nameplate(router, UNTOLD, version, 0)));
         return plates;
     }
 
     String name() {
-        return router + ",serves:" + serves + ",epoch:" + epoch + ",stand-in:" + standInMillis;
+        return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis;
     }
 }

@@ -4,9 +4,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class Nameplates implements AutoCloseable {
     private final Map<Node, Shown> shown = new HashMap<>();
 
     /** The latest topology. The router may not serve it yet. */
-    private Topology latest;
+    private Revision latest;
 
     private volatile @Nullable Future<?> timer;
 
@@ -54,17 +54,17 @@ public final class Nameplates implements AutoCloseable {
         nodes = Nodes.of(fleet);
         disagreements = new Disagreements(nodes.name(), log);
         standInMillis = nodes.reroutes() ? standInLife.toMillis() : 0;
-        latest = nodes.placement().topology();
+        latest = nodes.revision();
     }
 
     /** Begins to show them. Each second, plates are replaced whose connections broke. Call it once. */
     public void start() {
-        nodes.watch(this::coming, this::refresh);
+        nodes.watch((next, placement) -> coming(next), this::refresh);
         timer = nodes.loop().scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
     }
 
-    private CompletableFuture<?> coming(Placement next) {
-        latest = next.topology();
+    private CompletableFuture<?> coming(Revision next) {
+        latest = next;
         return show().orTimeout(1, TimeUnit.SECONDS);
     }
 
@@ -83,9 +83,10 @@ public final class Nameplates implements AutoCloseable {
     }
 
     private CompletableFuture<?> show() {
-        Topology now = nodes.placement().topology();
-        boolean changing = latest.epoch() > now.epoch();
-        Set<Node> wanted = Stream.concat(now.nodes().stream(), changing ? latest.nodes().stream() : Stream.empty())
+        Revision served = nodes.revision();
+        Topology now = served.topology();
+        boolean changing = latest.version() > served.version();
+        Set<Node> wanted = Stream.concat(now.nodes().stream(), changing ? latest.topology().nodes().stream() : Stream.empty())
                 .filter(Node::isActive)
                 .collect(Collectors.toSet());
         Map.copyOf(shown).forEach((node, plate) -> {
@@ -98,7 +99,7 @@ public final class Nameplates implements AutoCloseable {
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : wanted) {
             String serves = changing ? Nameplate.CHANGING : Nameplate.role(now, node);
-            String name = new Nameplate(nodes.name(), serves, now.epoch(), standInMillis).name();
+            String name = new Nameplate(nodes.name(), serves, served.version(), standInMillis).name();
             Shown old = shown.get(node);
             if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
                 Nodes.Line line = old == null ? nodes.line(node) : old.line();

@@ -19,13 +19,14 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,14 +54,14 @@ final class Nodes implements AutoCloseable {
         return new Nodes(fleet, null);
     }
 
-    /** Nodes for a command. A node whose fence is above {@code epoch} lets no connection in. */
-    static Nodes open(List<Node> nodes, long epoch, UnaryOperator<NodeOptions> options) {
+    /** Nodes for a command. A node whose fence is above {@code version} lets no connection in. */
+    static Nodes open(List<Node> nodes, long version, UnaryOperator<NodeOptions> options) {
         // A fleet neither checks drained nodes nor connects to them unasked.
         Node[] drained = nodes.stream()
                 .map(node -> Node.of(node.id()).withAddress(node.address()).withWeight(0))
                 .toArray(Node[]::new);
-        TopologySource source = new FixedTopologySource(Topology.of(drained).withEpoch(epoch));
-        FleetOptions how = FleetOptions.of(options.apply(NodeOptions.of(MOVER + epoch)));
+        TopologySource source = new FixedTopologySource(Topology.of(drained).withEpoch(version));
+        FleetOptions how = FleetOptions.of(options.apply(NodeOptions.of(MOVER + version)));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         try {
             return new Nodes(Fleet.start(source, loops, RedisProtocol.RESP2, how), loops);
@@ -89,6 +90,11 @@ final class Nodes implements AutoCloseable {
         return fleet.table().placement();
     }
 
+    /** The same with its version. */
+    Revision revision() {
+        return fleet.table().revision();
+    }
+
     boolean reroutes() {
         return fleet.options().policy() == FailurePolicy.REROUTE;
     }
@@ -107,11 +113,11 @@ final class Nodes implements AutoCloseable {
     }
 
     /** Calls {@code coming} before the router serves a placement, and {@code changed} after it has begun to. */
-    void watch(Function<Placement, CompletableFuture<?>> coming, Runnable changed) {
+    void watch(BiFunction<Revision, Placement, CompletableFuture<?>> coming, Runnable changed) {
         loop.watch(new TableWatcher() {
             @Override
             public CompletableFuture<Void> prepare(RoutingTable next) {
-                return coming.apply(next.placement()).exceptionally(problem -> null).thenRunAsync(() -> {}, loop());
+                return coming.apply(next.revision(), next.placement()).exceptionally(problem -> null).thenRunAsync(() -> {}, loop());
             }
 
             @Override

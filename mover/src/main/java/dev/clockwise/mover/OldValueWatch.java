@@ -6,6 +6,7 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class OldValueWatch {
 
     private volatile CompletableFuture<OldValues> latest = CompletableFuture.completedFuture(OldValues.NONE);
 
-    private record Change(long epoch, CompletableFuture<OldValues> search) {}
+    private record Change(long version, CompletableFuture<OldValues> search) {}
 
     private OldValueWatch(Nodes nodes) {
         this.nodes = nodes;
@@ -48,7 +49,7 @@ public final class OldValueWatch {
         return latest.getNow(OldValues.NONE);
     }
 
-    private CompletableFuture<?> prepare(Placement after) {
+    private CompletableFuture<?> prepare(Revision next, Placement after) {
         changed();
         Placement before = nodes.placement();
         CompletableFuture<OldValues> earlier = latest;
@@ -56,12 +57,12 @@ public final class OldValueWatch {
                         () -> isSame(before, after) ? earlier.join() : search(before, after),
                         task -> new Thread(task, "clockwise-old-values").start())
                 .exceptionally(problem -> new OldValues(List.of(), active(after).stream().map(Node::id).toList()));
-        coming = new Change(after.topology().epoch(), search);
+        coming = new Change(next.version(), search);
         return search;
     }
 
     private void changed() {
-        if (coming != null && coming.epoch() == nodes.placement().topology().epoch()) {
+        if (coming != null && coming.version() == nodes.revision().version()) {
             latest = coming.search();
             coming = null;
         }
@@ -72,7 +73,7 @@ public final class OldValueWatch {
                 ? active(after)
                 : Movement.of(before, after).flows().stream().map(Flow::to).filter(Node::isActive).distinct().toList();
         Set<String> rerouted = nodes.reroutes() ? nodes.down() : Set.of();
-        BooleanSupplier early = () -> nodes.placement().topology().epoch() == before.topology().epoch();
+        BooleanSupplier early = () -> nodes.placement().topology().equals(before.topology());
         OldValues old = new OldValues.Search(nodes, before, after, rerouted, early).at(gaining, PATIENCE);
         long epoch = after.topology().epoch();
         old.found().forEach(each -> LOG.warn("topology of epoch {}: {}; see docs/audit.md", epoch, each.sentence()));

@@ -43,10 +43,9 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
         }
     }
 
-    /** Asks these nodes before a change is made. It waits for two seconds at most, and no node can make it fail. */
-    public static OldValues ask(List<Node> gaining, Placement before, Placement after) {
-        long epoch = Math.max(before.topology().epoch(), after.topology().epoch());
-        try (Nodes nodes = Nodes.open(gaining, epoch, options -> options)) {
+    /** Asks these nodes before a change is made to the document of that version. It waits for two seconds at most, and no node can make it fail. */
+    public static OldValues ask(List<Node> gaining, Placement before, Placement after, long version) {
+        try (Nodes nodes = Nodes.open(gaining, version, options -> options)) {
             return new Search(nodes, before, after, Set.of(), () -> true).at(gaining, Duration.ofSeconds(2));
         }
     }

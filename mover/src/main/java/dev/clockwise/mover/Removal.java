@@ -2,6 +2,7 @@ package dev.clockwise.mover;
 
 import dev.clockwise.Topology;
 import dev.clockwise.mover.Audit.Server;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.util.HashSet;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Removal {
     private static final String TRUST = ": if all clients place keys by this topology, add --trust-file";
 
+    private final Revision revision;
     private final Topology topology;
     private final List<Server> servers;
     private final BooleanSupplier unchanged;
@@ -39,8 +41,9 @@ public final class Removal {
      */
     public record Outcome(long removed, long gone, @Nullable String stopped) {}
 
-    Removal(Topology topology, List<Server> servers, BooleanSupplier unchanged, boolean trusted) {
-        this.topology = topology;
+    Removal(Revision revision, List<Server> servers, BooleanSupplier unchanged, boolean trusted) {
+        this.revision = revision;
+        this.topology = revision.topology();
         this.servers = servers;
         this.unchanged = unchanged;
         this.trusted = trusted;
@@ -66,6 +69,9 @@ public final class Removal {
 
     private void checkAll() {
         checkSource();
+        if (revision.state() != Revision.State.PLAIN) {
+            throw new Stop("the topology's state must be plain (was " + revision.state().word() + "), or stray keys may be the copies of a move: wait for its end");
+        }
         if (topology.replicas() > 1) {
             throw new Stop("the topology has replicas: " + topology.replicas() + ", so stray keys may be copies: if no client keeps copies, set replicas: 1");
         }
@@ -83,15 +89,15 @@ public final class Removal {
 
     private void checkSource() {
         if (!unchanged.getAsBoolean()) {
-            throw new Stop("the topology has changed since it was read at epoch " + topology.epoch() + ": run the audit again");
+            throw new Stop("the topology has changed since it was read at version " + revision.version() + ": run the audit again");
         }
     }
 
     /** Checks the fence and the routers at a server. Gives the routers. */
     private List<Nameplate> check(Server server) {
         if (server.visit.ask("GET", Nodes.FENCE) instanceof Value.Text fence
-                && !(fence.toString().matches("[0-9]{1,18}") && Long.parseLong(fence.toString()) <= topology.epoch())) {
-            throw new Stop(name(server) + " is fenced at version " + Wording.brief(fence.toString()) + ", and the topology has epoch " + topology.epoch() + ": name the newest one");
+                && !(fence.toString().matches("[0-9]{1,18}") && Long.parseLong(fence.toString()) <= revision.version())) {
+            throw new Stop(name(server) + " is fenced at version " + Wording.brief(fence.toString()) + ", and the topology has version " + revision.version() + ": name the newest one");
         }
         List<Nameplate> plates = server.visit.routers();
         if (plates.isEmpty() && server.isActive() && !trusted) {
@@ -113,7 +119,7 @@ public final class Removal {
         } else if (server.nodes.stream().anyMatch(node -> Nameplate.role(topology, node).equals(plate.serves()))) {
             agreeing.add(plate.router());
         } else {
-            throw new Stop(router + " serves another topology at " + name(server) + " (its epoch is " + plate.epoch() + ", the file's is " + topology.epoch()
+            throw new Stop(router + " serves another topology at " + name(server) + " (its version is " + plate.version() + ", the file's is " + revision.version()
                     + "): name the file that it serves, or wait until it has adopted this one");
         }
     }

@@ -91,7 +91,7 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
             for (Nameplate plate : connection.find() ? Nameplate.in(line) : List.<Nameplate>of()) {
                 State state = state(plate, revision.version(), role);
                 Instant since = now.minusSeconds(Long.parseLong(connection.group(2)));
-                Seen router = new Seen(plate.router(), connection.group(1), since, 1, state == State.UNTOLD ? null : plate.epoch(), state);
+                Seen router = new Seen(plate.router(), connection.group(1), since, 1, state == State.UNTOLD ? null : plate.version(), state);
                 routers.merge(plate.router(), router, (a, b) -> a.with(b, 1));
             }
         }
@@ -105,8 +105,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
         if (plate.serves().equals(Nameplate.CHANGING)) {
             return State.CHANGING;
         }
-        if (plate.epoch() != version) {
-            return plate.epoch() < version ? State.BEHIND : State.AHEAD;
+        if (plate.version() != version) {
+            return plate.version() < version ? State.BEHIND : State.AHEAD;
         }
         return plate.serves().equals(role) ? State.CURRENT : State.DIFFERENT;
     }

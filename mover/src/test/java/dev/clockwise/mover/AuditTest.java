@@ -8,6 +8,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -75,6 +76,17 @@ class AuditTest {
     }
 
     @Test
+    void theVersionPassesTheFenceButCopiesOfAMoveStay() {
+        ask("SET clockwise:fence 20");
+        Revision plain = Revision.of(20, topology);
+        for (Revision revision : List.of(plain.thenCopying(topology), plain)) {
+            try (Audit audit = Audit.walk(revision, Placement.of(topology), 1000, options -> options.withConnectTimeout(Duration.ofSeconds(30)))) {
+                assertThat(audit.removal(() -> true, true).run(() -> true).removed()).isEqualTo(revision.equals(plain) ? 1 : 0);
+            }
+        }
+    }
+
+    @Test
     void aWriteAfterTheLastCheckIsKept() {
         try (Audit audit = walk(topology)) {
             assertThat(audit.removal(() -> ask("SET " + stray + " new").startsWith("+"), true).run(() -> true)).isEqualTo(new Removal.Outcome(0, 0, null));
@@ -130,7 +142,7 @@ class AuditTest {
     }
 
     private static Audit walk(Topology topology) {
-        return Audit.walk(Placement.of(topology), 1000, options -> options.withConnectTimeout(Duration.ofSeconds(30)));
+        return Audit.walk(Revision.of(topology), Placement.of(topology), 1000, options -> options.withConnectTimeout(Duration.ofSeconds(30)));
     }
 
     private static Removal.Outcome remove(Topology topology) {

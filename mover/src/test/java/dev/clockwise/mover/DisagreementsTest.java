@@ -31,7 +31,7 @@ class DisagreementsTest {
                 await().until(() -> direct.ask("CLIENT LIST").contains(",serves:"));
                 second.start();
                 await().until(() -> !log.isEmpty());
-                assertThat(log.get(0)).contains(one.fleet().options().nodes().name(), "another topology under the same epoch 1");
+                assertThat(log.get(0)).contains(one.fleet().options().nodes().name(), "another topology under the same version 1");
             }
         }
     }
@@ -45,6 +45,6 @@ class DisagreementsTest {
             disagreements.look(Node.of("a"), plates, second);
             assertThat(log).hasSize(second < Disagreements.LONG_SECONDS ? 0 : 1);
         }
-        assertThat(log.get(0)).contains("router late", "epoch 4 for 30 s", "epoch 5");
+        assertThat(log.get(0)).contains("router late", "version 4 for 30 s", "version 5");
     }
 }

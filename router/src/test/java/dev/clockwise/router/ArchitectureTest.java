@@ -30,6 +30,8 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.hash",
                         "dev.clockwise.placement",
                         "dev.clockwise.topology",
+                        "dev.clockwise.topology.document",
+                        "dev.clockwise.topology.store",
                         "dev.clockwise.wire..",
                         "io.netty..",
                         "java.io",

@@ -44,11 +44,11 @@ public final class Server implements AutoCloseable {
      * @throws IllegalArgumentException if a topology cannot be read, or a node of it has no address
      */
     public static Server start(ServerDocument document) throws IOException {
-        return start(document, TopologySource::open);
+        return start(document, name -> RouterSources.builder(name).open());
     }
 
-    /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology file. The server closes them. */
-    public static Server start(ServerDocument document, Function<Path, TopologySource> sources) throws IOException {
+    /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology. The server closes them. */
+    public static Server start(ServerDocument document, Function<String, TopologySource> sources) throws IOException {
         Server server = new Server(Threads.start(document.threads()));
         try {
             for (Cluster cluster : document.clusters()) {

@@ -337,4 +337,33 @@ public abstract class TopologySourceContract {
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining("a topology document must not be empty");
     }
+
+    @Test
+    void onlyNewOwnersRaiseTheEpoch() throws Exception {
+        TopologySource source = source(at(7));
+        Revision moved = published(source.propose(7, at(7).then(at(8).topology()), "new address"));
+        assertThat(another().current()).isEqualTo(Revision.of(8, at(8).topology().withEpoch(7)));
+        Topology more = moved.topology().plus(Node.of("c"));
+        assertThat(refused(source.propose(8, Revision.of(9, more.withEpoch(7)), "add"))).hasMessageContaining("epoch 8 or more");
+        assertThat(published(source.propose(8, moved.then(more), "add"))).isEqualTo(Revision.of(9, more.withEpoch(8)));
+    }
+
+    @Test
+    void whoRaisesOnlyTheEpochIsToldOfTheVersion() throws Exception {
+        TopologySource source = source(at(7).withVersion(20));
+        store(TopologyDocument.write(at(8).withVersion(20), DocumentFormat.YAML));
+        assertThat(refused(source.read())).hasMessageContainingAll("not only the epoch", "write version: 21 or more");
+    }
+
+    @Test
+    void theHistoryTellsEachVersionWithoutPasswords() throws Exception {
+        published(source(at(7)).propose(7, at(8), "plan -t zk://me:s3 c@t@h/p --address c=redis://:s3cret@h:1"));
+        store(TopologyDocument.write(at(10), DocumentFormat.YAML));
+        List<HistoryEntry> history = another().history();
+        assertThat(history).extracting(HistoryEntry::revision).containsExactly(at(7), at(8), at(10));
+        assertThat(history).extracting(HistoryEntry::command)
+                .containsExactly("written by hand", "plan -t zk://h/p --address c=redis://h:1", "written by hand");
+        assertThat(history.get(1).when()).isPresent();
+        assertThat(history.get(1).who()).startsWith(System.getProperty("user.name"));
+    }
 }

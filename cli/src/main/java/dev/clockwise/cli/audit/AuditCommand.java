@@ -79,7 +79,7 @@ public final class AuditCommand implements Callable<Integer> {
         Topology topology = revision.topology();
         TopologyOptions.requireActive(topology);
         Placement placement = TopologyOptions.place(terminal, topology);
-        try (Audit audit = Phase.of(terminal, "walking the nodes", () -> Audit.walk(placement, most, trust::addTo))) {
+        try (Audit audit = Phase.of(terminal, "walking the nodes", () -> Audit.walk(revision, placement, most, trust::addTo))) {
             AuditReport report = new AuditReport(name.toString(), topology.epoch(), most, audit.counts());
             if (!json) {
                 terminal.printEvenUnread(() -> AuditText.print(report, terminal));

@@ -33,7 +33,7 @@ public final class AskOption {
     private String which = "all";
 
     /** Asks the nodes that this option allows. */
-    public OldValues oldValues(Movement movement) {
+    public OldValues oldValues(Movement movement, long version) {
         if (!List.of("all", "loopback", "none").contains(which)) {
             throw new Fault("--ask must be all, loopback or none (was " + Wording.quoted(which) + "): give one of them; nothing was written");
         }
@@ -42,7 +42,7 @@ public final class AskOption {
         Map<Node, CompletableFuture<Boolean>> knocks = new LinkedHashMap<>();
         gaining.stream().limit(MOST_NODES).forEach(node -> knocks.put(node, knock(NodeAddress.of(node))));
         knocks.values().removeIf(knock -> !knock.join());
-        OldValues old = knocks.isEmpty() ? OldValues.NONE : OldValues.ask(List.copyOf(knocks.keySet()), movement.before(), movement.after());
+        OldValues old = knocks.isEmpty() ? OldValues.NONE : OldValues.ask(List.copyOf(knocks.keySet()), movement.before(), movement.after(), version);
         return new OldValues(old.found(), gaining.stream()
                 .filter(node -> !knocks.containsKey(node) || old.unchecked().contains(node.id()))
                 .map(Node::id)

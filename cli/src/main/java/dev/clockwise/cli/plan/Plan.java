@@ -13,7 +13,7 @@ import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The plan between two given topologies, for the verbs that change a store or tell its history. Immutable. */
@@ -27,15 +27,15 @@ public final class Plan {
 
     /** Works the plan out. No node is asked. */
     public static Plan of(NamedTopology before, NamedTopology after, Terminal terminal) {
-        return of(before, after, movement -> OldValues.NONE, terminal);
+        return of(before, after, (movement, version) -> OldValues.NONE, terminal);
     }
 
     /** Works the plan out, and asks for old values at the nodes that gain keys. */
-    public static Plan of(NamedTopology before, NamedTopology after, Function<Movement, OldValues> ask, Terminal terminal) {
+    public static Plan of(NamedTopology before, NamedTopology after, BiFunction<Movement, Long, OldValues> ask, Terminal terminal) {
         return Phase.of(terminal, "working out the movement", () -> {
             Movement movement = movement(Placement.of(before.topology()), Placement.of(after.topology()));
             PlanAnalysis analysis = new PlanAnalysis(movement, null, new TopologyChanges(before, after).report(false));
-            return new Plan(analysis.report(before, after, after.topology().replicas(), ask.apply(movement)));
+            return new Plan(analysis.report(before, after, after.topology().replicas(), ask.apply(movement, before.revision().version())));
         });
     }
 

@@ -139,7 +139,7 @@ public final class PlanCommand implements Callable<Integer> {
             Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
-            OldValues old = Phase.of(terminal, "asking the nodes", () -> ask.oldValues(movement));
+            OldValues old = Phase.of(terminal, "asking the nodes", () -> ask.oldValues(movement, before.revision().version()));
             PlanReport report = Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
             writeDrafts(files, report, movement, after.revision());
             if (apply.allows(report)) {

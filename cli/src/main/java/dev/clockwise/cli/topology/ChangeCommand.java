@@ -84,7 +84,7 @@ abstract class ChangeCommand extends StoreCommand {
         }
         Publisher.requirePlain(present, force);
         NamedTopology after = new NamedTopology(wanted.name(), present.then(wanted.topology()));
-        Plan plan = Plan.of(NamedTopology.byVersion(present), after, movement -> ask.oldValues(movement), terminal);
+        Plan plan = Plan.of(NamedTopology.byVersion(present), after, ask::oldValues, terminal);
         show(() -> plan.print(terminal));
         if (needed && !accepts(plan)) {
             return new ChangeReport(plan, null, List.of());

@@ -3,7 +3,10 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.server.RouterSources;
 import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.VersionConflictException;
 import dev.clockwise.topology.NoActiveNode;
 import dev.clockwise.topology.Subscription;
@@ -59,6 +62,18 @@ final class EmbeddingSource implements TopologySource {
             source.close();
             throw e;
         }
+    }
+
+    /** The source of any name. Only a file may have embedded nodes, because other machines read a store. */
+    static TopologySource named(String name) {
+        return Stores.isFile(name) ? open(Path.of(name)) : RouterSources.builder(name).check(EmbeddingSource::requireShared).open();
+    }
+
+    private static void requireShared(Revision revision) {
+        if (EmbeddedServers.areWantedBy(revision.topology())) {
+            throw new IllegalArgumentException("the address embedded works only in a file: give each node a redis://HOST:PORT");
+        }
+        Fleet.requireServable(revision);
     }
 
     /** Whether this source started the node's server. */

@@ -41,7 +41,7 @@ final class ServedDocument {
         }
         try (EndSignal signal = new EndSignal(); // closed last, so that the log is written before the end
                 Logs logs = Logs.start(terminal.error(), log, System::nanoTime);
-                Server server = Server.start(document, EmbeddingSource::open);
+                Server server = Server.start(document, EmbeddingSource::named);
                 Admin admin = admin(document.admin(), server)) {
             PageAddress.tell(terminal, admin, open);
             warn(document);

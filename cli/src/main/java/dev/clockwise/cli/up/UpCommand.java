@@ -202,8 +202,7 @@ public final class UpCommand implements Callable<Integer> {
         if (name == null) {
             return new FixedTopologySource(topology.readInlineTagged(terminal));
         }
-        Path file = name.file();
-        return file == null ? TopologySource.open(name.withSecrets()) : EmbeddingSource.open(file);
+        return EmbeddingSource.named(name.withSecrets());
     }
 
     private void tell(RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside) throws IOException, InterruptedException {
@@ -216,7 +215,7 @@ public final class UpCommand implements Callable<Integer> {
                     + (source instanceof EmbeddingSource own && own.started(node) ? ", embedded " + RedisBinary.chosen() : ""));
         }
         if (inside != null) {
-            terminal.line("topology in " + inside.file() + ": edit it, with a higher epoch, and it is adopted");
+            terminal.line("topology in " + inside.file() + ": edit it, raise its epoch and any version, and it is adopted");
         }
         if (admin != null) {
             terminal.line(adminLine(admin, ""));

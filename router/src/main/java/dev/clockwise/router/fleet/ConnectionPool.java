@@ -36,6 +36,7 @@ public final class ConnectionPool {
         while (kept != null && !kept.isEmpty()) {
             NodeConnection connection = kept.removeLast().connection();
             if (!connection.isClosed()) {
+                connection.rename();
                 return connection;
             }
         }

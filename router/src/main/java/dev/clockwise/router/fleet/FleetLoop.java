@@ -120,6 +120,8 @@ public final class FleetLoop {
             } else if (connection.isDown()) {
                 // The node's fence may have waited for this topology.
                 CompletableFuture<?> unused = connection.connectNow();
+            } else {
+                connection.rename();
             }
         }
     }

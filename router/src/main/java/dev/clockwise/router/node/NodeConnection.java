@@ -91,6 +91,10 @@ public final class NodeConnection {
     private @Nullable Future<?> reconnect;
 
     private int failures;
+
+    /** The name that the node was told last. */
+    private String named = "";
+
     private String cause = "not connected yet";
     private boolean closing;
 
@@ -310,6 +314,32 @@ public final class NodeConnection {
         return true;
     }
 
+    /** Puts the present version into the connection's name, behind all that was sent. Not within a transaction. */
+    public void rename() {
+        if (state == State.READY && !closing && !named.isEmpty() && !named.equals(presentName())) {
+            send(protocol.rename(nextName(), () -> {
+                named = options.name();
+                Future<?> unused = loop.schedule(this::renameShared, 1, TimeUnit.SECONDS);
+            }));
+        }
+    }
+
+    private void renameShared() {
+        if (!once) {
+            rename();
+        }
+    }
+
+    /** A connection for subscriptions touches no key, so it tells no version. */
+    private String presentName() {
+        return pushes == null ? options.name() + ",version:" + topology.getAsLong() : options.name();
+    }
+
+    private String nextName() {
+        named = presentName();
+        return named;
+    }
+
     private Failure notSent() {
         return busy ? errors.busy() : errors.down(cause);
     }
@@ -389,7 +419,7 @@ public final class NodeConnection {
 public NodeAddress address() { return address; }
 
 @Override
-public String name() { return options.name(); }
+public String name() { return nextName(); }
 
 @Override
 public long topologyVersion() { return topology.getAsLong(); }
@@ -439,6 +469,7 @@ public void identified(ConnectionId known) {
             busy = false;
             failures = 0;
             observer.connected(node);
+            rename();
         }
         while (calls.waiting() > 0 && opened == link) {
             Call call = Objects.requireNonNull(calls.nextWaiting());

@@ -76,6 +76,9 @@ public interface NodeProtocol {
     /** The first calls of a connection, in order. They tell the greeting how it went. */
     List<Call> greet(Greeting greeting);
 
+    /** A call that gives the connection another name. {@code busy} hears if the node cannot do that now. */
+    Call rename(String name, Runnable busy);
+
     /** A call that ends another connection at the node. */
     Call kill(ConnectionId id);
 

@@ -160,6 +160,15 @@ public enum RedisProtocol implements NodeProtocol {
     }
 
     @Override
+    public Call rename(String name, Runnable busy) {
+        return call(reply -> {
+            if (reply.startsWith(BUSY)) {
+                busy.run();
+            }
+        }, "CLIENT", "SETNAME", name);
+    }
+
+    @Override
     public Call check(Runnable good, Consumer<String> bad) {
         return new OwnCall(Ask.frame("PING"), reply -> {
             String text = reply.toString(StandardCharsets.UTF_8);

@@ -31,7 +31,7 @@ public final class RedisClient extends ClientSession {
     /** A request that waits until all before it have their replies. */
     private @Nullable Request waiting;
 
-    /** The epoch by which its last message went to a node; -1 before the first. */
+    /** The version by which its last message went to a node; -1 before the first. */
     long publishedBy = -1;
 
     RedisClient(RedisCommands commands, Limits limits, ReplySink sink) {

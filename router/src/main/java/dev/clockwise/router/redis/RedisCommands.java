@@ -113,7 +113,7 @@ public final class RedisCommands {
     private static boolean isServedAlone(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
         return switch (spec.treatment(request)) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
-            case CHANNEL -> client.publishedBy >= 0 && client.publishedBy != table.topology().epoch();
+            case CHANNEL -> client.publishedBy >= 0 && client.publishedBy != table.version();
             case LOCAL -> spec.name().equals("hello") || spec.name().equals("auth") || spec.name().equals("reset");
             default -> false;
         };
@@ -146,7 +146,7 @@ public final class RedisCommands {
         boolean queued = client.transaction().isOpen() && !LocalCommands.isEnd(spec);
         switch (queued ? Treatment.TRANSACTION : spec.treatment(request)) {
             case CHANNEL -> {
-                client.publishedBy = table.topology().epoch();
+                client.publishedBy = table.version();
                 send(client, spec, planner.plan(table, spec, request), pending);
             }
             case KEYED, SPLIT, ANY -> send(client, spec, planner.plan(table, spec, request), pending);

@@ -79,6 +79,14 @@ final class Scrape {
 
     private void topology() {
         gauge(
+                "clockwise_topology_version",
+                "The version of the topology that holds.",
+                (of, out) -> out.put(of.table().version()));
+        gauge(
+                "clockwise_topology_store_away",
+                "1 while the store of the topology cannot be read, else 0.",
+                (of, out) -> out.put(flag(of.cluster().fleet().storeAway() != null)));
+        gauge(
                 "clockwise_topology_epoch",
                 "The epoch of the topology that holds.",
                 (of, out) -> out.put(of.table().topology().epoch()));

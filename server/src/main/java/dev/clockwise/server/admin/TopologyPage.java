@@ -3,6 +3,7 @@ package dev.clockwise.server.admin;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.PublicAddress;
 import java.util.List;
@@ -21,12 +22,16 @@ final class TopologyPage implements Page {
         query.allow("cluster");
         ServedCluster cluster = served.asked(query);
         Fleet fleet = cluster.fleet();
-        Topology topology = fleet.table().topology();
+        Revision revision = fleet.table().revision();
+        Topology topology = revision.topology();
         List<NodeFacts> states = NodeFacts.of(fleet);
         return Answer.json(
                 200,
                 document -> document.text("cluster", cluster.name())
+                        .number("version", revision.version())
                         .number("epoch", topology.epoch())
+                        .text("state", revision.state().word())
+                        .text("storeAway", fleet.storeAway())
                         .text("refused", fleet.refusal())
                         .text(
                                 "placementFingerprint",
@@ -42,7 +47,11 @@ final class TopologyPage implements Page {
                                     state.write(document);
                                 }))
                         .object("oldValues", () -> cluster.oldValues().get().write(document))
-                        .raw("document", TopologyDocument.write(shown(topology), DocumentFormat.JSON)));
+                        .raw("document", TopologyDocument.write(shown(revision), DocumentFormat.JSON)));
+    }
+
+    private static Revision shown(Revision revision) {
+        return new Revision(revision.version(), shown(revision.topology()), revision.state(), revision.next().map(TopologyPage::shown), revision.deadline());
     }
 
     private static Topology shown(Topology topology) {

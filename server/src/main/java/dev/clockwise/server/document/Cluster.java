@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name what it is called, in messages and metrics
  * @param listen where its clients come; any free port for port 0
- * @param topology the file of its topology, which is watched
+ * @param topology the file or the store of its topology; the name of a store may hold a password
  * @param policy what becomes of commands for a node that is down
  * @param rerouteTtl how long values live that another node keeps for one that is down
  * @param checks how nodes are watched
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record Cluster(
         String name,
         InetSocketAddress listen,
-        Path topology,
+        String topology,
         FailurePolicy policy,
         Duration rerouteTtl,
         Checks checks,

@@ -7,6 +7,7 @@ import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.net.InetSocketAddress;
@@ -53,7 +54,7 @@ final class ClusterReader {
         Cluster read = new Cluster(
                 name(cluster),
                 cluster.address("listen", LISTEN),
-                cluster.file("topology"),
+                Stores.isFile(cluster.text("topology")) ? cluster.file("topology").toString() : cluster.text("topology"),
                 policy,
                 cluster.section("reroute", List.of("ttl"))
                         .time("ttl", Duration.ofSeconds(30), Duration.ofSeconds(1), LONG),

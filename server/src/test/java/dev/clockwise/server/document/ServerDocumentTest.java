@@ -42,7 +42,7 @@ class ServerDocumentTest {
         Cluster cluster = document.clusters().get(0);
         assertThat(cluster.listen().getAddress()).isEqualTo(InetAddress.getByAddress(new byte[] {10, 0, 0, 5}));
         assertThat(cluster.listen().getPort()).isEqualTo(6379);
-        assertThat(cluster.topology()).isEqualTo(Path.of("/etc/clockwise/sessions.yaml"));
+        assertThat(cluster.topology()).isEqualTo("/etc/clockwise/sessions.yaml");
         assertThat(cluster.policy()).isEqualTo(FailurePolicy.REROUTE);
         assertThat(cluster.rerouteTtl()).isEqualTo(Duration.ofSeconds(20));
         assertThat(cluster.together()).isEqualTo(MultiKeyRule.SAME_NODE);

@@ -1,0 +1,169 @@
+package dev.clockwise.topology;
+
+import static dev.clockwise.topology.TopologySourceContract.at;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.store.Store;
+import dev.clockwise.topology.store.StoreException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a source does when its store is away, wiped or corrupt. */
+class StoreSourceTest {
+
+    private final SteppedScheduler scheduler = new SteppedScheduler();
+    private final MemoryStore store = new MemoryStore();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static final class MemoryStore implements Store {
+        private final Map<Long, byte[]> entries = new TreeMap<>();
+        private final List<Watcher> watchers = new ArrayList<>();
+        private Optional<Content> content = Optional.empty();
+        private boolean away;
+
+        @Override
+        public String name() {
+            return "memory";
+        }
+
+        @Override
+        public Optional<Content> read() {
+            if (away) {
+                throw new StoreException(name(), "is away");
+            }
+            return content;
+        }
+
+        @Override
+        public boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) {
+            content = Optional.of(new Content(document, document));
+            entries.keySet().removeAll(dropped);
+            entries.putAll(added);
+            watchers.forEach(Watcher::onChange);
+            return true;
+        }
+
+        @Override
+        public List<Long> versions() {
+            return List.copyOf(entries.keySet());
+        }
+
+        @Override
+        public Optional<byte[]> entry(long version) {
+            return Optional.ofNullable(entries.get(version));
+        }
+
+        @Override
+        public void watch(Watcher watcher) {
+            watchers.add(watcher);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private void put(Revision revision) {
+        put(TopologyDocument.write(revision, DocumentFormat.YAML));
+    }
+
+    private void put(String document) {
+        store.replace(null, document.getBytes(StandardCharsets.UTF_8), Map.of(), Set.of());
+        scheduler.run();
+    }
+
+    private RecordingListener start() {
+        RecordingListener listener = new RecordingListener();
+        StoreSource.builder(store).scheduler(scheduler).localCopyIn(folder).open().watch(listener);
+        return listener;
+    }
+
+    @Test
+    void aRestartBeginsWithTheCopyAndComesBackByItself() throws IOException {
+        put(at(7));
+        start();
+        put(at(8));
+        assertThat(Files.getPosixFilePermissions(new LocalCopy(folder, "memory").file())).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        store.away = true;
+        put(at(11));
+        RecordingListener restarted = start();
+        scheduler.advance(Duration.ofMinutes(1));
+        assertThat(restarted.problems()).singleElement().isInstanceOf(StoreException.class);
+        store.away = false;
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(restarted.versions()).containsExactly(8L, 11L);
+    }
+
+    @Test
+    void aWipedRestoredOrCorruptStoreTakesNobodyBack() {
+        put(at(7).withVersion(20));
+        RecordingListener running = start();
+        store.content = Optional.empty();
+        assertThat(start().problems()).singleElement().asString().contains("holds no topology", "above 20");
+        put("nonsense");
+        assertThat(start().versions()).containsExactly(20L);
+        put(at(5));
+        RecordingListener restarted = start();
+        assertThat(restarted.problems()).singleElement().asString().contains("write version: 21");
+        StoreSource.builder(store).scheduler(scheduler).open().propose(5, at(5).withVersion(21), "restore");
+        scheduler.run();
+        assertThat(running.versions()).containsExactly(20L, 21L).isEqualTo(restarted.versions());
+    }
+
+    @Test
+    void aBrokenWatchIsToldUntilItWorksAgain() {
+        put(at(7));
+        RecordingListener listener = start();
+        store.watchers.get(0).onAway(new StoreException("memory", "is away"));
+        scheduler.run();
+        assertThat(listener.problems()).hasSize(1);
+        put(at(7));
+        assertThat(listener.recoveries()).isEqualTo(1);
+    }
+
+    @Test
+    void aCopyThatFailsStopsNothing() throws IOException {
+        Path copy = Files.writeString(new LocalCopy(folder, "memory").file(), "nonsense");
+        put(at(7));
+        assertThat(start().versions()).containsExactly(7L);
+        assertThat(TopologyDocument.readRevision(copy)).isEqualTo(at(7));
+        folder = copy.resolve("no-folder");
+        assertThat(start().versions()).containsExactly(7L);
+    }
+
+    @Test
+    void theHistoryIsBoundedAndOutlivesCorruptContent() {
+        StoreSource.create(store, at(1), "first", false);
+        StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
+        for (int version = 1; version < 260; version++) {
+            source.propose(version, at(version + 1), "next");
+        }
+        scheduler.run();
+        assertThat(store.versions()).hasSize(History.MOST_ENTRIES).startsWith(5L).endsWith(260L);
+        assertThatThrownBy(() -> StoreSource.create(store, at(1), "again", true)).isInstanceOf(VersionConflictException.class);
+        put("nonsense");
+        store.entries.put(259L, new byte[3]);
+        assertThatThrownBy(() -> StoreSource.create(store, at(1), "mend", false)).isInstanceOf(DocumentException.class);
+        StoreSource.create(store, at(1), "mend", true);
+        assertThat(source.history(258, 300)).extracting(HistoryEntry::version).containsExactly(258L, 260L, 261L);
+    }
+}
