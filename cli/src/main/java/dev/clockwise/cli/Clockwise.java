@@ -154,8 +154,8 @@ public final class Clockwise implements Runnable {
     private static String withoutSecrets(String message, String[] arguments) {
         String text = message;
         for (String argument : arguments) {
-            if (argument.contains("://")) {
-                String address = argument.substring(argument.indexOf("://"));
+            if (argument.contains(":/")) {
+                String address = argument.substring(argument.indexOf(":/"));
                 text = text.replace(address, TopologyName.withoutSecrets(address));
             }
         }

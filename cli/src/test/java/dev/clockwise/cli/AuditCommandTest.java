@@ -20,6 +20,7 @@ import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -160,6 +161,30 @@ class AuditCommandTest {
             assertThat(run("audit", "--remove --yes").err()).contains("does not tell what it serves");
             assertThat(run("audit", "--remove --yes --trust-file").text()).contains("Removed 3,200 keys.");
         }
+    }
+
+    @Test
+    void theNodesTellWhichRoutersServe() throws IOException {
+        Revision now = router.clusters().get(0).source().current();
+        JsonNode seen = routers(now, 0).get("routers");
+        assertThat(seen).hasSize(1);
+        assertThat(seen.get(0).get("host").asString()).isEqualTo("127.0.0.1");
+        assertThat(seen.get(0).get("nodes").asInt()).isEqualTo(3);
+        assertThat(seen.get(0).get("version").asInt()).isEqualTo(2);
+        assertThat(routers(now.withVersion(3), 1).at("/routers/0/state").asString()).isEqualTo("behind");
+        assertThat(routers(now.withTopology(now.topology().minus("b")), 1).at("/routers/0/state").asString()).isEqualTo("different");
+
+        run("plan", "--address c=127.0.0.1:" + servers.get(2).port() + " --apply"); // the epoch stays
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(CommandRun.of("topology", "routers", "-t", file.toString()).text()).contains("At version 3: 1 of 1 router."));
+        servers.get(2).close();
+        assertThat(routers(now, 2).get("problems")).hasSize(1);
+    }
+
+    private JsonNode routers(Revision revision, int code) throws IOException {
+        Path other = Files.writeString(file.resolveSibling("other.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML));
+        CommandRun run = CommandRun.of("topology", "routers", "-t", other.toString(), "--json");
+        assertThat(run.code()).as(run.err()).isEqualTo(code);
+        return run.json();
     }
 
     @Test

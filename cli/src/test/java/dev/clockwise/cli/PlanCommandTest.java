@@ -401,7 +401,7 @@ class PlanCommandTest {
         assertThat(run.text()).contains("Address change only: no key moves.").doesNotContain("x=y");
         assertThat(Files.readString(saved))
                 .contains("{ id: a, address: \"redis://:x=y@h:1\" }", "{ id: \"a=b\", address: \"redis://h:2\" }")
-                .contains("epoch: 2");
+                .contains("version: 2", "epoch: 1");
     }
 
     /** Placements that keep their map are planned anew, and what is saved can be planned again. */

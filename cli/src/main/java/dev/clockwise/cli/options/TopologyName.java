@@ -56,8 +56,9 @@ public final class TopologyName {
 
     /** An argument without the login and the options of the address in it. */
     public static String withoutSecrets(String argument) {
-        int scheme = argument.indexOf("://");
-        return scheme < 0 ? argument : argument.substring(0, scheme) + "://" + PublicAddress.of("@" + argument.substring(scheme + 3));
+        int colon = argument.indexOf(":/"); // a mistyped name has secrets too
+        int rest = colon + (argument.startsWith("://", colon) ? 3 : 2);
+        return colon < 0 ? argument : argument.substring(0, rest) + PublicAddress.of("@" + argument.substring(rest));
     }
 
     @Override

@@ -73,10 +73,12 @@ final class Versions implements AutoCloseable {
                 + ", its newest " + all.get(all.size() - 1).version() + "): choose one from clockwise topology history");
     }
 
-    /** Publishes where no topology is. */
+    /** Publishes where no topology is. The epoch goes on from the history, if there is one. */
     Revision create(Revision first, String command, boolean overCorrupt) {
         try (Store store = Stores.open(name.withSecrets())) {
-            return StoreSource.create(store, first, command, overCorrupt);
+            List<HistoryEntry> old = StoreSource.recorded(store);
+            Revision next = old.isEmpty() ? first : old.get(old.size() - 1).revision().then(first.topology());
+            return StoreSource.create(store, first.withTopology(next.topology()), command, overCorrupt);
         } catch (VersionConflictException | StoreException e) {
             throw new Fault(String.valueOf(e.getMessage()), e);
         } catch (DocumentException e) {

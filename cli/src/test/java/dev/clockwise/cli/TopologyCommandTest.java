@@ -1,0 +1,176 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** In the commands, STORE stands for the store, and ~ for the folder of the test. */
+class TopologyCommandTest {
+    private static final String SECRET = "s3cret";
+    private static final String TWO = "clockwise: 1\nnodes: [{ id: a, address: 'redis://:" + SECRET + "@a.example' }, { id: b }]\n";
+
+    private final Path folder;
+    private String store;
+
+    TopologyCommandTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        store = write("store.yaml", TWO).toString();
+        write("two.yaml", TWO);
+    }
+
+    @Test
+    void aFileFromItsFirstVersionToARollback() throws IOException {
+        store = folder.resolve("new.yaml").toString();
+        fromTheFirstVersionToARollback();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"zk", "etcd"})
+    void everyVerbTakesAStore(String scheme) throws Exception {
+        try (Ensemble ensemble = Ensemble.start(scheme, 1);
+                RedisServer first = RedisServer.start();
+                RedisServer second = RedisServer.start();
+                Talk talk = second.connect()) {
+            store = ensemble.name("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
+            fromTheFirstVersionToARollback();
+            for (String command : List.of("owner -t STORE k", "explain -t STORE k", "balance -t STORE", "check -t STORE", "compare -t STORE", "adopt STORE --out ~/adopted.yaml")) {
+                CommandRun run = CommandRun.of(words(command));
+                assertThat(run.code()).as(run.err()).isEqualTo(CommandRun.of(words(command.replace("STORE", "~/two.yaml"))).code());
+                assertThat(run.text() + run.err()).doesNotContain(SECRET);
+            }
+            run(0, "plan -t STORE --apply --weight b=0 --address a=127.0.0.1:" + first.port() + " --address b=127.0.0.1:" + second.port());
+            talk.ask("SET stray 1");
+            assertThat(run(0, "audit -t STORE --remove --yes --trust-file").text()).contains("Removed 1 key");
+            assertThat(run(1, "topology routers -t STORE").text()).contains("2 nodes answered", "No router");
+        }
+    }
+
+    private void fromTheFirstVersionToARollback() throws IOException {
+        assertThat(run(2, "topology history -t STORE").err()).hasLineCount(1);
+        assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).endsWith("is now at version 1\n");
+        assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).contains("nothing to apply");
+        run(0, "plan -t STORE --apply --address b=redis://:" + SECRET + "@b.example");
+        JsonNode planned = run(0, "plan -t STORE --add c --save ~/next.yaml --json").json();
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --json").json().get("version").asInt()).isEqualTo(3);
+        assertThat(run(1, "topology diff -t STORE 1 3").text()).contains("c joined", "b: address none → redis://b.example");
+        assertThat(run(1, "topology rollback -t STORE 1").text()).contains("c left");
+        run(0, "topology rollback -t STORE 1 --yes");
+        run(0, "topology diff -t STORE 1 4 --json");
+        run(0, "diff STORE ~/two.yaml");
+
+        JsonNode history = run(0, "topology history -t STORE --json").json().get("versions");
+        assertThat(history.valueStream().map(entry -> entry.get("epoch").asInt())).containsExactly(1, 1, 2, 3);
+        assertThat(history.at("/2/plan/flows")).isEqualTo(planned.get("flows"));
+        assertThat(history.at("/1/command").asString()).startsWith("clockwise plan -t ").contains("redis://b.example");
+        assertThat(run(0, "topology history -t STORE --last 1").text()).startsWith("version 4").contains(System.getProperty("user.name"), "c left", "(exact)");
+        assertThat(run(0, "topology show -t STORE --json --save ~/draft.yaml").json().at("/nodes/0/address").asString()).isEqualTo("redis://a.example");
+        assertThat(Files.readString(folder.resolve("draft.yaml"))).contains(SECRET, "version: 5");
+        assertThat(run(2, "topology rollback -t STORE 9").err()).contains("no version 9 (its oldest is 1, its newest 4)");
+    }
+
+    @Test
+    void anOldDraftUndoesNoChangeUnlessItsAuthorHasSeenIt() {
+        run(0, "plan -t STORE --add mine --save ~/next.yaml");
+        run(0, "plan -t STORE --address b=b.example --apply"); // the epoch stays
+        for (String command : List.of("topology apply -t STORE ~/next.yaml --force", "topology apply -t STORE ~/next.yaml --over 1", "plan STORE ~/next.yaml --apply")) {
+            assertThat(run(2, command).err()).hasLineCount(1).contains("version 2 by ", "b: address none → b.example", "nothing was written");
+        }
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 2").text()).endsWith("version 3\n");
+    }
+
+    @Test
+    void aRollbackAsksAndLosesToAChangeMeanwhile() {
+        run(0, "plan -t STORE --add c --apply");
+        assertThat(rollBack("no", () -> {}).code()).isEqualTo(1);
+        CommandRun late = rollBack("yes", () -> run(0, "plan -t STORE --add d --apply"));
+        assertThat(late.err()).contains("read at version 2, now at version 3", "d joined");
+        assertThat(late.code()).isEqualTo(2);
+        assertThat(rollBack("yes", () -> {}).text()).contains("d left").endsWith("version 4\n");
+    }
+
+    @Test
+    void aCorruptStoreStillHasItsHistoryAndIsMendedFromIt() throws IOException {
+        run(0, "plan -t STORE --add c --apply");
+        Path file = write("store.yaml", "nodes: [");
+        assertThat(run(1, "topology history -t STORE").text()).contains("written by hand", "c joined");
+        assertThat(run(2, "topology rollback -t STORE 1 --yes").err()).contains("--force");
+        assertThat(file).hasContent("nodes: [");
+        assertThat(run(0, "topology rollback -t STORE 1 --yes --force").text()).endsWith("version 3\n");
+        assertThat(TopologyDocument.read(file).epoch()).isEqualTo(3);
+    }
+
+    @Test
+    void anotherRuleNeedsForce() throws IOException {
+        write("next.yaml", TWO + "version: 2\nplacement: { dialect: twemproxy-ketama }\n");
+        assertThat(run(1, "topology apply -t STORE ~/next.yaml --json").json().get("applied").asBoolean()).isFalse();
+        run(0, "topology apply -t STORE ~/next.yaml --force");
+        assertThat(run(0, "topology history -t STORE").text()).contains("ring → twemproxy-ketama");
+    }
+
+    @Test
+    void aMoveIsShownAndNotDisturbed() throws IOException {
+        Topology two = TopologyDocument.parse(TWO, "two");
+        write("store.yaml", TopologyDocument.write(Revision.of(two).thenCopying(two.plus(Node.of("c"))), DocumentFormat.YAML));
+        assertThat(run(0, "topology show -t STORE").text()).contains("state: copying", "After the move:", "3 nodes");
+        for (String command : List.of("plan -t STORE --add d --apply", "topology rollback -t STORE 2 --yes", "audit -t STORE --remove --yes", "topology apply -t ~/two.yaml STORE")) {
+            assertThat(run(2, command).err()).contains("copying");
+        }
+        run(0, "topology rollback -t STORE 2 --yes --force");
+        assertThat(run(1, "topology diff -t STORE 2 3").text()).contains("copying → plain");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topology", "topology show STORE", "topology diff -t x 1 STORE", "balance STORE", "balance --topologie=STORE", "import STORE", "plan --nodes a --add b --save STORE", "owner -t xSTORE k", "owner -t STORE?x=s3cret k", "owner -t zk:/ana:s3cret@host/path k"})
+    void noErrorRepeatsAPassword(String command) {
+        store = "zk://ana:" + SECRET + "@127.0.0.1:1/path";
+        assertThat(run(2, command).err()).hasLineCount(1);
+    }
+
+    private CommandRun rollBack(String answer, Runnable meanwhile) {
+        InputStream typed = new ByteArrayInputStream((answer + "\n").getBytes(StandardCharsets.UTF_8)) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                meanwhile.run();
+                return super.read(into, offset, length);
+            }
+        };
+        return CommandRun.typing(typed, words("topology rollback -t STORE 1"));
+    }
+
+    private CommandRun run(int code, String command) {
+        CommandRun run = CommandRun.of(words(command));
+        assertThat(run.code()).as("%s: %s", command, run.err()).isEqualTo(code);
+        assertThat(run.text() + run.err()).doesNotContain(SECRET);
+        return run;
+    }
+
+    private String[] words(String command) {
+        return Stream.of(command.split(" ", -1)).map(word -> word.replace("~", folder.toString()).replace("STORE", store)).toArray(String[]::new);
+    }
+
+    private Path write(String name, String text) throws IOException {
+        return Files.writeString(folder.resolve(name), text);
+    }
+}
