@@ -63,7 +63,7 @@ abstract class ChangeCommand extends StoreCommand {
 
     private ChangeReport create(Versions versions, NamedTopology wanted) {
         show(() -> {
-            terminal.line(Styled.bold(store.toString()), " has no topology to compare with ", Styled.bold(wanted.name()), ":");
+            terminal.line(Styled.bold(store.toString()), " has no topology now. It is to get ", Styled.bold(wanted.name()), ":");
             ShowReport.printTopology(wanted.topology(), terminal);
         });
         if (!consents()) {

@@ -25,7 +25,7 @@ record RoutersReport(String name, long version, Routers found) implements Report
             return;
         }
         terminal.line();
-        Table table = new Table("router", "host", "connected since", ">nodes", ">version", "state");
+        Table table = new Table("ROUTER", "HOST", "CONNECTED SINCE", ">NODES", ">VERSION", "STATE");
         for (Routers.Seen router : found.seen()) {
             table.row(router.name(), router.host(), router.since().toString(), Wording.count(router.nodes()), Objects.toString(router.version(), "-"), word(router));
         }

@@ -36,7 +36,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
         terminal.line("epoch " + topology.epoch() + ", " + Wording.plural(topology.nodes().size(), "node") + ", placement " + topology.rule().type()
                 + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")")
                 + (topology.replicas() > 1 ? ", " + Wording.copies(topology.replicas()) : ""));
-        Table table = new Table("node", ">weight", "zone", "address");
+        Table table = new Table("NODE", ">WEIGHT", "ZONE", "ADDRESS");
         for (Node node : topology.nodes()) {
             table.row(node.id(), node.weight().toPlainString(), Objects.requireNonNullElse(node.zone(), "-"), Objects.requireNonNullElse(PublicAddress.of(node), "-"));
         }
