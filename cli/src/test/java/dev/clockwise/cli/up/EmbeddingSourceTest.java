@@ -71,7 +71,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             assertThatThrownBy(() -> ask(served, "n1", "PING")).isInstanceOf(ConnectException.class);
             assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(version, written));
         }
-        assertThat(folder.resolve("t.yaml.epoch-1")).content().startsWith("# mine");
+        assertThat(folder.resolve("t.yaml.version-1")).content().startsWith("# mine");
     }
 
     @Test
