@@ -228,7 +228,7 @@ class AuditCommandTest {
         await().atMost(PATIENCE).untilAsserted(() -> {
             for (Node node : now.nodes()) {
                 try (Talk talk = new Talk(NodeAddress.of(node).port())) {
-                    assertThat(talk.ask("CLIENT LIST")).doesNotContain("changing").contains(node.isActive() ? ",version:" + now.epoch() : "");
+                    assertThat(talk.ask("CLIENT LIST")).doesNotContain("changing").contains(node.isActive() ? ",version:" + router.clusters().get(0).source().current().version() + "," : "");
                 }
             }
         });

@@ -11,8 +11,8 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.difference.Difference;
-import dev.clockwise.local.LocalRedis;
 import dev.clockwise.load.BoundedLoad;
+import dev.clockwise.local.LocalRedis;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
@@ -100,7 +100,7 @@ class ReadmeTest {
                         .isEqualTo(Optional.of("Ada"));
                 assertThat(((CompletableFuture<?>) values[4]).get(30, TimeUnit.SECONDS))
                         .isEqualTo(new Value.Number(3));
-                assertThat(router.fleet().table().topology()).isEqualTo(source.current());
+                assertThat(router.fleet().table().topology()).isEqualTo(source.current().topology());
             }
         }
     }

@@ -122,6 +122,13 @@ class TopologyCommandTest {
     }
 
     @Test
+    void aConfigMapIsRefusedByName() throws IOException {
+        Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
+        store = Files.createSymbolicLink(folder.resolve("mounted.yaml"), write("..data/mounted.yaml", TWO)).toString();
+        assertThat(run(2, "plan -t STORE --add c --apply").err()).contains("ConfigMap");
+    }
+
+    @Test
     void anotherRuleNeedsForce() throws IOException {
         write("next.yaml", TWO + "version: 2\nplacement: { dialect: twemproxy-ketama }\n");
         assertThat(run(1, "topology apply -t STORE ~/next.yaml --json").json().get("applied").asBoolean()).isFalse();

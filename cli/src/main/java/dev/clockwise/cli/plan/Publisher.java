@@ -9,6 +9,7 @@ import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.VersionConflictException;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,10 +138,13 @@ public final class Publisher {
 
     /** A file can lose its comments and its owner. */
     private static void replaceFile(Path file, long version, Runnable proposal, Consumer<String> done) {
+        FileStore.refuseConfigMap(file);
+        if (!Files.isRegularFile(file) || !Files.isWritable(file)) {
+            throw new Fault("a change needs a regular file that you may write (was " + file + "): check its rights; nothing was written");
+        }
         try {
             String owners = owners(file);
-            // A file that cannot be written needs no copy. Its store tells best why it refuses.
-            Path copy = Files.isWritable(file) ? CommentedCopy.of(file, version) : null;
+            Path copy = CommentedCopy.of(file, version);
             try {
                 proposal.run();
             } catch (RuntimeException e) {

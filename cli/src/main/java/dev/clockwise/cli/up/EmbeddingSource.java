@@ -6,12 +6,12 @@ import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.server.RouterSources;
 import dev.clockwise.topology.HistoryEntry;
-import dev.clockwise.topology.Stores;
-import dev.clockwise.topology.VersionConflictException;
 import dev.clockwise.topology.NoActiveNode;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologyFeed;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.VersionConflictException;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.file.FileStore;
@@ -131,7 +131,7 @@ final class EmbeddingSource implements TopologySource {
         if (!Files.isRegularFile(path) || !Files.isWritable(path) || !Files.isWritable(path.resolveSibling("."))) {
             throw new IOException("up must write their addresses to the file: make it and its folder writable, or serve a copy");
         }
-        Path copy = CommentedCopy.of(path, before.topology().epoch());
+        Path copy = CommentedCopy.of(path, before.version());
         try {
             file.propose(before.version(), next, "clockwise up (embedded nodes)", NoActiveNode.ALLOWED).toCompletableFuture().join();
             if (copy != null) {
