@@ -82,13 +82,17 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
     }
 
     private static Map<String, Seen> at(Visit visit, Revision revision) {
-        List<String> lines = visit.ask("CLIENT", "LIST").toString().lines().toList();
+        String clients = visit.ask("CLIENT", "LIST").toString();
+        // A router without a plate tells its version by its newest connection.
+        Map<String, Nameplate> byRouter = new HashMap<>();
+        Nameplate.in(clients).forEach(plate -> byRouter.put(plate.router(), plate));
         Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());
         String role = Nameplate.role(revision.topology(), visit.node());
         Map<String, Seen> routers = new HashMap<>();
-        for (String line : lines) {
+        for (String line : clients.lines().toList()) {
             Matcher connection = CONNECTION.matcher(line);
-            for (Nameplate plate : connection.find() ? Nameplate.in(line) : List.<Nameplate>of()) {
+            for (Nameplate named : connection.find() ? Nameplate.in(line) : List.<Nameplate>of()) {
+                Nameplate plate = named.serves().equals(Nameplate.UNTOLD) ? byRouter.getOrDefault(named.router(), named) : named;
                 State state = state(plate, revision.version(), role);
                 Instant since = now.minusSeconds(Long.parseLong(connection.group(2)));
                 Seen router = new Seen(plate.router(), connection.group(1), since, 1, state == State.UNTOLD ? null : plate.version(), state);
@@ -99,7 +103,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
     }
 
     private static State state(Nameplate plate, long version, String role) {
-        if (plate.serves().equals(Nameplate.UNTOLD)) {
+        boolean noPlate = plate.serves().equals(Nameplate.UNTOLD);
+        if (noPlate && plate.version() == 0) {
             return State.UNTOLD;
         }
         if (plate.serves().equals(Nameplate.CHANGING)) {
@@ -108,6 +113,6 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
         if (plate.version() != version) {
             return plate.version() < version ? State.BEHIND : State.AHEAD;
         }
-        return plate.serves().equals(role) ? State.CURRENT : State.DIFFERENT;
+        return noPlate || plate.serves().equals(role) ? State.CURRENT : State.DIFFERENT;
     }
 }

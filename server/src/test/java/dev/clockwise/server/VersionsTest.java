@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.Routers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -72,6 +73,17 @@ class VersionsTest {
             fleet.replace(holding);
             await().until(() -> fleet.json("/topology").get("storeAway").isNull());
             assertThat(fleet.json("/topology").get("refused").asString()).contains("was holding");
+        }
+    }
+
+    @Test
+    void aRouterWithoutNameplatesIsListedWithItsVersion() throws Exception {
+        try (TestFleet fleet = TestFleet.ofServers(folder, 1)) {
+            Revision served = Revision.of(30, fleet.topology());
+            serve(fleet, served);
+            await().untilAsserted(() -> assertThat(Routers.ask(served, options -> options).seen())
+                    .extracting(Routers.Seen::state)
+                    .containsExactly(Routers.State.CURRENT));
         }
     }
 }
