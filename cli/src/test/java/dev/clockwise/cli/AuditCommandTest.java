@@ -224,9 +224,9 @@ class AuditCommandTest {
     }
 
     private void awaitNameplates() {
-        Topology now = TopologyDocument.read(file);
+        Revision now = TopologyDocument.readRevision(file);
         await().atMost(PATIENCE).untilAsserted(() -> {
-            for (Node node : now.nodes()) {
+            for (Node node : now.topology().nodes()) {
                 try (Talk talk = new Talk(NodeAddress.of(node).port())) {
                     assertThat(talk.ask("CLIENT LIST")).doesNotContain("changing").contains(node.isActive() ? ",version:" + router.clusters().get(0).source().current().version() + "," : "");
                 }
