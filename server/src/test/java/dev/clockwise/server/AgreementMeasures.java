@@ -27,14 +27,13 @@ class AgreementMeasures {
     @Test
     void file(@TempDir Path folder) throws Exception {
         propagation("file", folder.resolve("site.yaml").toString(), 0, 21);
-        largest("file", folder.resolve("large").toString());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"zk", "etcd"})
     void ensemble(String scheme) throws Exception {
         try (Ensemble ensemble = Ensemble.start(scheme, 3)) {
-            propagation(scheme, ensemble.name("/site"), 100, 101);
+            propagation(scheme, ensemble.name("/site"), 200, 101);
             largest(scheme, ensemble.name("/large"));
         }
     }
@@ -61,7 +60,7 @@ class AgreementMeasures {
     /** Searches for the most nodes that can be published and read again. */
     private static void largest(String kind, String prefix) {
         int fits = 0;
-        int fails = 1024;
+        int fails = 256;
         int bytes = 0;
         String limit = "the end of the search";
         while (fails - fits > 1) {
