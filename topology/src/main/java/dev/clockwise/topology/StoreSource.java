@@ -374,6 +374,7 @@ public final class StoreSource implements TopologySource {
         return done.minimalCompletionStage();
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // each stage is found by its identity
     private void run(Supplier<Revision> work, CompletableFuture<Revision> done) {
         if (waiting.remove(done)) {
             try {
@@ -396,6 +397,7 @@ public final class StoreSource implements TopologySource {
         store.close();
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // each stage is found by its identity
     private void failWaiting() {
         for (CompletableFuture<Revision> done : List.copyOf(waiting)) {
             if (waiting.remove(done)) {
