@@ -61,6 +61,8 @@ public final class StoreSource implements TopologySource {
     /** The last good document that was read, so that it is parsed only once. */
     private @Nullable Found last;
 
+private @Nullable CompletionStage<Revision> nextRead;
+
     private record Found(Store.Content content, Revision revision) {}
 
     private StoreSource(Builder builder, @Nullable LocalCopy copy, Revision first, @Nullable Found found) {
@@ -295,15 +297,16 @@ public final class StoreSource implements TopologySource {
         return later(() -> take().revision());
     }
 
-    @Override
-    public CompletionStage<Revision> readNewest() {
-        return later(() -> {
-            if (store instanceof FileStore) {
-                FileStore.refuseConfigMap(Path.of(store.name()));
-            }
-            return take().revision();
-        });
-    }
+/** Callers share a read that has not begun yet. So reads do not pile up while the store is slow. */
+@Override
+public synchronized CompletionStage<Revision> readNewest() {
+if (nextRead == null) {
+nextRead = later(() -> {
+synchronized (this) { nextRead = null; }
+if (store instanceof FileStore) { FileStore.refuseConfigMap(Path.of(store.name())); }
+return take().revision();
+}); }
+return nextRead; }
 
     @Override
     public List<HistoryEntry> history(long first, long last) {

@@ -3,11 +3,13 @@ package dev.clockwise.topology;
 import static dev.clockwise.topology.TopologySourceContract.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.store.StoreException;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +42,7 @@ class StoreSourceTest {
         private final Map<Long, byte[]> entries = new TreeMap<>();
         private final List<Watcher> watchers = new ArrayList<>();
         private Optional<Content> content = Optional.empty();
-        private boolean away;
+        private boolean away; private int reads;
 
         @Override
         public String name() {
@@ -48,7 +51,7 @@ class StoreSourceTest {
 
         @Override
         public Optional<Content> read() {
-            if (away) {
+            reads++; if (away) {
                 throw new StoreException(name(), "is away");
             }
             return content;
@@ -166,4 +169,33 @@ class StoreSourceTest {
         StoreSource.create(store, at(1), "mend", true);
         assertThat(source.history(258, 300)).extracting(HistoryEntry::version).containsExactly(258L, 260L, 261L);
     }
+
+@Test
+void readsThatWaitTogetherAskTheStoreOnce() {
+put(at(7));
+StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
+int before = store.reads;
+List<CompletionStage<Revision>> asked = List.of(source.readNewest(), source.readNewest(), source.readNewest());
+scheduler.run();
+assertThat(store.reads).isEqualTo(before + 1);
+asked.forEach(read -> assertThat(read).isCompletedWithValue(at(7)));
+put(at(8));
+CompletionStage<Revision> later = source.readNewest();
+scheduler.run();
+assertThat(later).isCompletedWithValue(at(8));
+}
+
+/** An interrupt shows that the read waits, without measuring a time. */
+@Test
+void aFileThatIsNewIsNotReadBeforeItRests() throws IOException {
+Path file = folder.resolve("topology.yaml");
+try (FileStore watched = new FileStore(file, Duration.ofSeconds(1), scheduler)) {
+Files.writeString(file, TopologyDocument.write(at(7), DocumentFormat.YAML));
+StoreSource.builder(watched).scheduler(scheduler).open();
+Files.move(file, folder.resolve("old.yaml"));
+Files.writeString(file, "the first half");
+Thread.currentThread().interrupt();
+assertThatThrownBy(watched::read).hasMessageContaining("while it waited");
+} finally { Thread.interrupted(); }
+}
 }

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -89,8 +88,8 @@ public final class FileStore implements Store {
             if (earlier != null && stamp.isNoFile()) { // to read it could take for ever
                 throw new StoreException(name(), "must be a file to be watched (was a pipe or a device): put a file in its place");
             }
-            if (earlier != null && !stamp.equals(rested) && Objects.equals(stamp.key(), earlier.key())) {
-                pause(INTERVAL); // somebody may be writing into it
+            if (earlier != null && !stamp.equals(rested) ) {
+                pause(interval.compareTo(INTERVAL) < 0 ? interval : INTERVAL); // somebody may be writing into it
             }
             byte[] bytes = bytes(file);
             if (FileStamp.of(file).equals(stamp)) {
