@@ -181,7 +181,8 @@ class HelpTest {
             boolean warns = example.contains(" --placement rendezvous --save ") || example.contains(" import ");
             assertThat(run.err().lines().filter(line -> !warns || !line.matches("(.*: )?(warning|note): .*")))
                     .as(example)
-                    .isEmpty();
+                    .hasSize(example.matches(".* import .* --out .*") ? 1 : 0)
+                    .allMatch(line -> line.startsWith("wrote the topology of pool "));
             assertThat(run.code()).as(example).isEqualTo(warns ? Exit.FOUND : Exit.FINE);
         }
     }

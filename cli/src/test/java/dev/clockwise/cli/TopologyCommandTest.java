@@ -29,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 class TopologyCommandTest {
     private static final String SECRET = "s3cret";
     private static final String TWO = "clockwise: 1\nnodes: [{ id: a, address: 'redis://:" + SECRET + "@a.example' }, { id: b }]\n";
+    private static final String EMBEDDED = "clockwise: 1\nnodes: [{ id: a, address: embedded }]\n";
 
     private final Path folder;
     private String store;
@@ -54,7 +55,10 @@ class TopologyCommandTest {
                 RedisServer second = RedisServer.start();
                 Talk talk = second.connect()) {
             store = ensemble.name("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
+            write("embedded.yaml", EMBEDDED);
+            assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a file");
             fromTheFirstVersionToARollback();
+            assertThat(run(2, "plan -t STORE --address b=embedded --apply --force").err()).contains("only in a file");
             for (String command : List.of("owner -t STORE k", "explain -t STORE k", "balance -t STORE", "check -t STORE", "compare -t STORE", "adopt STORE --out ~/adopted.yaml")) {
                 CommandRun run = CommandRun.of(words(command));
                 assertThat(run.code()).as(run.err()).isEqualTo(CommandRun.of(words(command.replace("STORE", "~/two.yaml"))).code());
@@ -72,7 +76,7 @@ class TopologyCommandTest {
         assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).endsWith("is now at version 1\n");
         assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).contains("nothing to apply");
         run(0, "plan -t STORE --apply --address b=redis://:" + SECRET + "@b.example");
-        JsonNode planned = run(0, "plan -t STORE --add c --save ~/next.yaml --json").json();
+        JsonNode planned = run(0, "plan -t STORE --add c --address c=c.example --save ~/next.yaml --json").json();
         assertThat(run(0, "topology apply -t STORE ~/next.yaml --json").json().get("version").asInt()).isEqualTo(3);
         assertThat(run(1, "topology diff -t STORE 1 3").text()).contains("c joined", "b: address none → redis://b.example");
         assertThat(run(1, "topology rollback -t STORE 1").text()).contains("c left");
@@ -97,7 +101,7 @@ class TopologyCommandTest {
         for (String command : List.of("topology apply -t STORE ~/next.yaml --force", "topology apply -t STORE ~/next.yaml --over 1", "plan STORE ~/next.yaml --apply")) {
             assertThat(run(2, command).err()).hasLineCount(1).contains("version 2 by ", "b: address none → b.example", "nothing was written");
         }
-        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 2").text()).endsWith("version 3\n");
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 2 --force").text()).endsWith("version 3\n");
     }
 
     @Test
@@ -119,6 +123,51 @@ class TopologyCommandTest {
         assertThat(file).hasContent("nodes: [");
         assertThat(run(0, "topology rollback -t STORE 1 --yes --force").text()).endsWith("version 3\n");
         assertThat(TopologyDocument.read(file).epoch()).isEqualTo(3);
+    }
+
+    @Test
+    void aRollbackOverCorruptContentShowsWhatMoves() throws IOException {
+        run(0, "plan -t STORE --add c --apply");
+        write("store.yaml", "nodes: [");
+        assertThat(run(1, "topology rollback -t STORE 1 --force").text()).contains("c left", "of keys move");
+    }
+
+    @Test
+    void aRestoredStoreCanJumpAboveTheVersionOfItsRouters() throws IOException {
+        write("next.yaml", TWO + "version: 40\nepoch: 30\n");
+        assertThat(run(2, "topology apply -t STORE ~/next.yaml --over 7").err()).contains("now at version 1");
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml").text()).contains("nothing to apply", "--over 1");
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 1").text()).endsWith("is now at version 40\n");
+        assertThat(TopologyDocument.read(Path.of(store)).epoch()).isEqualTo(30);
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 1").text()).contains("nothing to apply");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--add c", "--add c --address c=redis://:s3cret@c.example:637999", "--address b=reddis://b.example"})
+    void aForgottenOrMistypedAddressNeedsForce(String change) {
+        run(0, "plan -t STORE --address b=b.example --apply");
+        run(0, "plan -t STORE --save ~/next.yaml " + change);
+        for (String command : List.of("plan -t STORE --apply " + change, "topology apply -t STORE ~/next.yaml")) {
+            assertThat(run(2, command).err()).hasLineCount(1).contains("address", "--force", "nothing was written");
+        }
+        assertThat(run(0, "plan -t STORE --apply --force " + change).text()).endsWith("version 3\n");
+        run(0, "topology rollback -t STORE 2 --yes");
+        run(0, "topology apply -t STORE ~/next.yaml --over 4 --force");
+    }
+
+    @Test
+    void embeddedIsNoHostName() throws IOException {
+        write("store.yaml", EMBEDDED);
+        assertThat(run(0, "plan -t STORE --add b --address b=embedded --ask all --apply").err()).isEmpty();
+        for (String command : List.of("audit -t STORE", "topology routers -t STORE")) {
+            assertThat(run(2, command).err()).hasLineCount(1).contains("is embedded", "clockwise up");
+        }
+    }
+
+    @Test
+    void theHistoryHidesAPasswordInAnAddressWithoutAScheme() {
+        run(0, "plan -t STORE --apply --address a=" + SECRET + "@a.example:1 --address=b=" + SECRET + "@b.example:1");
+        assertThat(run(0, "topology history -t STORE").text()).contains("a=a.example:1", "b=b.example:1");
     }
 
     @Test

@@ -22,7 +22,7 @@ final class ApplyOptions {
                             + " it meanwhile. No key is copied.")
     private boolean apply;
 
-    @Option(names = "--force", description = "Apply even if keys move between nodes that did not change, or a move is under way.")
+    @Option(names = "--force", description = "Apply even if keys move between nodes that did not change, an address is missing or wrong, or a move is under way.")
     private boolean force;
 
     boolean isGiven() {
@@ -53,6 +53,7 @@ final class ApplyOptions {
         if (after.topology().nodes().stream().noneMatch(Node::isActive)) {
             throw refused("--apply needs a node with a weight above 0 (none would be left): keep one, or add one");
         }
+        Addresses.requireFitFor(origin, after.topology());
         Publisher.requirePlain(before, force);
         Publisher.requireNoMoveIn(after);
     }
@@ -63,11 +64,14 @@ final class ApplyOptions {
     }
 
     /** Replaces the topology, and tells {@code done} what happened. */
-    static void apply(TopologyName origin, Revision before, Revision after, String command, Consumer<String> done) {
+    void apply(TopologyName origin, Revision before, Revision after, String command, Consumer<String> done) {
         try (TopologySource source = TopologySource.open(origin.withSecrets())) {
             Publisher publisher = new Publisher(origin, source);
             publisher.requireNext(before, after, "the second document");
-            publisher.publish(before, after.topology(), command, done);
+            if (!force) {
+                Addresses.requireAsBefore(before.topology(), after.topology());
+            }
+            publisher.publish(before, Publisher.following(before, after.topology()), command, done);
         }
     }
 

@@ -143,7 +143,7 @@ public final class PlanCommand implements Callable<Integer> {
             PlanReport report = Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
             writeDrafts(files, report, movement, after.revision());
             if (apply.allows(report)) {
-                ApplyOptions.apply(Objects.requireNonNull(origin()), before.revision(), after.revision(), Publisher.command(spec), written::add);
+                apply.apply(Objects.requireNonNull(origin()), before.revision(), after.revision(), Publisher.command(spec), written::add);
             }
             files.commit();
             wrote(cold, Wording.plural(counts == null ? 0 : counts.moved(), "cold key"));

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.plan;
 
+import java.util.regex.Pattern;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.cli.options.NamedTopology;
@@ -26,6 +27,9 @@ public final class Publisher {
 
     private static final int LISTED = 5;
 
+    /** {@code ID=PASSWORD@HOST}: an address needs no scheme. */
+    private static final Pattern BARE_LOGIN = Pattern.compile("(?s)^((?:--address=)?[^-=][^=]*=).*@");
+
     private final TopologyName name;
     private final TopologySource source;
 
@@ -38,12 +42,17 @@ public final class Publisher {
     /** The running command, as the history keeps it. */
     public static String command(CommandSpec verb) {
         return verb.root().commandLine().getParseResult().originalArgs().stream()
-                .map(argument -> Wording.shell(TopologyName.withoutSecrets(argument)))
+                .map(TopologyName::withoutSecrets)
+                .map(argument -> Wording.shell(BARE_LOGIN.matcher(argument).replaceFirst("$1")))
                 .collect(Collectors.joining(" ", "clockwise ", ""));
     }
 
-    /** Whether there is nothing to publish. */
-    public static boolean holds(Revision present, Topology wanted) {
+    /** The next revision with that topology; the present one if there is nothing to publish. */
+    public static Revision following(Revision present, Topology wanted) {
+        return holds(present, wanted) ? present : present.then(wanted);
+    }
+
+    private static boolean holds(Revision present, Topology wanted) {
         return present.state() == Revision.State.PLAIN && wanted.withEpoch(present.topology().epoch()).equals(present.topology());
     }
 
@@ -68,21 +77,20 @@ public final class Publisher {
         if (prepared.version() - 1 != present.version() && !holds(present, prepared.topology())) {
             throw new Fault(document + " must have version " + (present.version() + 1) + " to follow " + name + " (was "
                     + prepared.version() + ")" + changesSince(prepared.version() - 1)
-                    + "; make sure that it undoes no newer change, then set that version; nothing was written");
+                    + "; make a new draft, or use topology apply --over " + present.version() + " if it undoes no newer change; nothing was written");
         }
     }
 
-    /** Replaces {@code before}, tells {@code done} what happened, and gives what the store holds then. */
-    public Revision publish(Revision before, Topology after, String command, Consumer<String> done) {
+    /** Replaces {@code before}, and tells {@code done} what happened. */
+    public void publish(Revision before, Revision next, String command, Consumer<String> done) {
         // An edit by hand may leave the version as it was, so the whole document is compared.
         if (!source.current().equals(before)) {
             throw conflict(before.version());
         }
-        if (holds(before, after)) {
+        if (next.equals(before)) {
             done.accept("nothing to apply: " + name + " stays at version " + before.version());
-            return before;
+            return;
         }
-        Revision next = before.then(after);
         Runnable proposal = () -> {
             propose(before.version(), next, command);
             done.accept(applied(name, next));
@@ -93,7 +101,6 @@ public final class Publisher {
         } else {
             replaceFile(file, before.version(), proposal, done);
         }
-        return next;
     }
 
     /** The line that tells of a success. */

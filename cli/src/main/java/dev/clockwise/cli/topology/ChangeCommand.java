@@ -1,5 +1,6 @@
 package dev.clockwise.cli.topology;
 
+import dev.clockwise.cli.plan.Addresses;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.AskOption;
@@ -28,7 +29,7 @@ abstract class ChangeCommand extends StoreCommand {
     @Option(names = "--over", paramLabel = "VERSION", description = "The version that you have seen and want to replace. Any other is left alone.")
     private @Nullable Long over;
 
-    @Option(names = "--force", description = "Go on even if keys move between nodes that did not change, a move is under way, or the content of the store is corrupt.")
+    @Option(names = "--force", description = "Go on even if keys move between nodes that did not change, an address is missing or wrong, a move is under way, or the content of the store is corrupt.")
     private boolean force;
 
     @Mixin
@@ -51,6 +52,7 @@ abstract class ChangeCommand extends StoreCommand {
     int run(Versions versions) {
         NamedTopology wanted = wanted(versions);
         TopologyOptions.requireActive(wanted.topology());
+        Addresses.requireFitFor(store, wanted.topology());
         ChangeReport report = versions.problem() != null && over == null ? create(versions, wanted) : replace(versions.source(), wanted);
         try {
             print(report);
@@ -66,32 +68,55 @@ abstract class ChangeCommand extends StoreCommand {
             terminal.line(Styled.bold(store.toString()), " has no topology now. It is to get ", Styled.bold(wanted.name()), ":");
             ShowReport.printTopology(wanted.topology(), terminal);
         });
-        if (!consents()) {
-            return new ChangeReport(null, null, List.of());
+        // The routers still serve the last good version, so keys move from there.
+        Plan plan = versions.lastRecorded().map(last -> showPlan(last, wanted.name(), last.then(wanted.topology()))).orElse(null);
+        if (!(plan == null ? consents() : accepts(plan))) {
+            return new ChangeReport(plan, null, List.of());
         }
         Revision first = versions.create(Revision.of(wanted.revision().version(), wanted.topology()), Publisher.command(spec), force);
-        return new ChangeReport(null, first.version(), List.of(Publisher.applied(store, first)));
+        return new ChangeReport(plan, first.version(), List.of(Publisher.applied(store, first)));
     }
 
     private ChangeReport replace(TopologySource source, NamedTopology wanted) {
         Revision present = source.current();
         Publisher publisher = new Publisher(store, source);
-        boolean needed = !Publisher.holds(present, wanted.topology());
+        Revision next = next(present, wanted.revision());
+        boolean needed = !next.equals(present);
         if (over == null && isDraft()) {
             publisher.requireNext(present, wanted.revision(), wanted.name());
         } else if (needed && over != null && over != present.version()) {
             throw publisher.conflict(over);
         }
         Publisher.requirePlain(present, force);
-        NamedTopology after = new NamedTopology(wanted.name(), present.then(wanted.topology()));
-        Plan plan = Plan.of(NamedTopology.byVersion(present), after, ask::oldValues, terminal);
-        show(() -> plan.print(terminal));
+        if (isDraft() && !force) {
+            Addresses.requireAsBefore(present.topology(), wanted.topology());
+        }
+        Plan plan = showPlan(present, wanted.name(), next);
         if (needed && !accepts(plan)) {
             return new ChangeReport(plan, null, List.of());
         }
         List<String> notes = new ArrayList<>();
-        Revision now = publisher.publish(present, wanted.topology(), Publisher.command(spec), notes::add);
-        return new ChangeReport(plan, now.version(), notes);
+        publisher.publish(present, next, Publisher.command(spec), notes::add);
+        if (isDraft() && wanted.revision().version() > next.version()) {
+            notes.add("note: to raise only the version to " + wanted.revision().version() + ", add --over " + present.version());
+        }
+        return new ChangeReport(plan, next.version(), notes);
+    }
+
+    /** With {@code --over}, a document keeps its higher version. So a restored store can overtake its routers. */
+    private Revision next(Revision present, Revision wanted) {
+        Revision next = Publisher.following(present, wanted.topology());
+        if (over == null || !isDraft() || wanted.version() <= next.version()) {
+            return next;
+        }
+        long epoch = Math.max(next.topology().epoch(), wanted.topology().epoch());
+        return Revision.of(wanted.version(), wanted.topology().withEpoch(epoch));
+    }
+
+    private Plan showPlan(Revision before, String name, Revision after) {
+        Plan plan = Plan.of(NamedTopology.byVersion(before), new NamedTopology(name, after), ask::oldValues, terminal);
+        show(() -> plan.print(terminal));
+        return plan;
     }
 
     private boolean accepts(Plan plan) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How {@code apply} or {@code rollback} ended. People have seen the plan before.
  *
- * @param plan null if the store had no topology
+ * @param plan null if the store had no topology and no history
  * @param version the version that has the wanted topology; null if the change was not accepted
  * @param notes what was written, for people
  */

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.topology;
 
+import java.util.Optional;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.HistoryEntry;
@@ -73,11 +74,21 @@ final class Versions implements AutoCloseable {
                 + ", its newest " + all.get(all.size() - 1).version() + "): choose one from clockwise topology history");
     }
 
+    /** The newest revision in the history of a store that has no topology. */
+    Optional<Revision> lastRecorded() {
+        try (Store store = Stores.open(name.withSecrets())) {
+            return lastRecorded(store);
+        }
+    }
+
+    private static Optional<Revision> lastRecorded(Store store) {
+        return StoreSource.recorded(store).stream().reduce((older, newer) -> newer).map(HistoryEntry::revision);
+    }
+
     /** Publishes where no topology is. The epoch goes on from the history, if there is one. */
     Revision create(Revision first, String command, boolean overCorrupt) {
         try (Store store = Stores.open(name.withSecrets())) {
-            List<HistoryEntry> old = StoreSource.recorded(store);
-            Revision next = old.isEmpty() ? first : old.get(old.size() - 1).revision().then(first.topology());
+            Revision next = lastRecorded(store).map(last -> last.then(first.topology())).orElse(first);
             return StoreSource.create(store, first.withTopology(next.topology()), command, overCorrupt);
         } catch (VersionConflictException | StoreException e) {
             throw new Fault(String.valueOf(e.getMessage()), e);

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.up;
 
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.LocalRedis;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 final class EmbeddedServers implements AutoCloseable {
 
     /** The address of a node that wants a server. */
-    static final String WORD = "embedded";
+    static final String WORD = NodeAddress.EMBEDDED;
 
     /** Each server is a process of some megabytes. A slip in a document must not start thousands. */
     static final int MOST = 64;

@@ -23,6 +23,9 @@ public record NodeAddress(
         @Nullable String user,
         @Nullable String password) {
 
+    /** The address of a node that waits for {@code clockwise up} to start its server. It names no host. */
+    public static final String EMBEDDED = "embedded";
+
     private static final int REDIS_PORT = 6379;
     private static final String IN_ID = "the id of a node names a user or password, and ids are shown everywhere: give"
             + " the node an id, and an address of its own; nothing was changed";
@@ -39,6 +42,10 @@ public record NodeAddress(
         if (node.address() != null && text.startsWith("memcached://")) {
             throw new IllegalArgumentException("node " + node.quotedId() + " is a memcached server, and the router"
                     + " serves only Redis: keep your memcached proxy for this pool; nothing was changed");
+        }
+        if (EMBEDDED.equals(node.address())) {
+            throw new IllegalArgumentException("node " + node.quotedId() + " is embedded, and has no server now:"
+                    + " serve its file with clockwise up -t FILE; nothing was changed");
         }
         try {
             URI uri = new URI(text.contains("://") ? text : "redis://" + bracketed(text));

@@ -1,0 +1,54 @@
+package dev.clockwise.cli.plan;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.router.node.NodeAddress;
+
+/** Stops a wrong address before it reaches the routers. */
+public final class Addresses {
+
+    private Addresses() {}
+
+    /** Refuses embedded nodes in ZooKeeper and etcd, because every router would refuse them. */
+    public static void requireFitFor(TopologyName store, Topology topology) {
+        for (Node node : topology.nodes()) {
+            if (store.file() == null && isEmbedded(node)) {
+                throw new Fault("the address embedded works only in a file (was " + store + "): give node "
+                        + node.quotedId() + " a redis://HOST:PORT; nothing was written");
+            }
+        }
+    }
+
+    /** If all nodes had an address, all need one. If all were Redis addresses, they must stay so. */
+    public static void requireAsBefore(Topology before, Topology after) {
+        if (before.nodes().isEmpty() || before.nodes().stream().anyMatch(node -> node.address() == null)) {
+            return;
+        }
+        boolean redis = before.nodes().stream().allMatch(Addresses::isRedis);
+        for (Node node : after.nodes()) {
+            if (node.address() == null) {
+                throw new Fault("node " + node.quotedId() + " has no address, but all present nodes have one:"
+                        + " give it one, or add --force if its id is its address; nothing was written");
+            }
+            if (redis && !isRedis(node)) {
+                throw new Fault("routers would refuse the address of node " + node.quotedId()
+                        + ": write redis://HOST:PORT or rediss://HOST:PORT, or add --force; nothing was written");
+            }
+        }
+    }
+
+    private static boolean isEmbedded(Node node) {
+        return NodeAddress.EMBEDDED.equals(node.address());
+    }
+
+    private static boolean isRedis(Node node) {
+        try {
+            var unused = NodeAddress.of(node);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return isEmbedded(node);
+        }
+    }
+}
