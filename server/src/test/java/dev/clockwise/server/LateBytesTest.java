@@ -162,4 +162,18 @@ class LateBytesTest {
             assertThat(transaction(fleet, "new").ask("EXEC")).isEqualTo("*1\r\n" + OK);
         }
     }
+
+    @Test
+    void aNodeThatTakesNoMoreConnectionsStillServes() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            List<Talk> old = stranded(fleet, 1);
+            Talk client = client(fleet);
+            client.ask("HELLO 3");
+            assertThat(client.ask("SET k first")).isEqualTo(OK);
+            assertThat(direct.ask("CONFIG SET maxclients 1")).isEqualTo(OK);
+            executeInVain(old);
+            assertThat(client.ask("SET k new")).isEqualTo(OK);
+            lateBytesChangeNothing();
+        }
+    }
 }

@@ -2,6 +2,7 @@ package dev.clockwise.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
@@ -241,5 +242,14 @@ class SmallMemoryTest {
         }
         assertThat(reply).startsWith("-OVERLOADED this client");
         assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void aFenceThatIsTooLargeToReadIsCorrected() throws IOException {
+        Talk client = client();
+        String key = keyOf("a");
+        assertThat(client.ask("EVAL return(redis.call('SETRANGE','clockwise:fence'," + 33 * MIB + ",'x')) 1 " + key)).startsWith(":");
+        client.ask("HELLO 3"); // this needs a new connection, which reads the fence
+        await().untilAsserted(() -> assertThat(client.ask("SET " + key + " v")).isEqualTo(OK));
     }
 }

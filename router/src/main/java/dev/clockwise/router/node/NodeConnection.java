@@ -272,8 +272,35 @@ public final class NodeConnection {
             serve(opened);
         } else if (!held) {
             held = true;
-            CompletableFuture<?> unused = dialer.killer().round(node, protocol, doubtful).thenAccept(problem -> afterKills(opened, problem));
+            CompletableFuture<?> unused = dialer.killer().round(node, protocol, doubtful).thenAccept(problem -> afterRound(opened, problem));
         }
+    }
+
+    /** A node at its maxclients takes no fresh connection. Then a shared connection sends the kills itself, one by one. */
+    private void afterRound(NodeLink opened, @Nullable String problem) {
+        ConnectionId other = doubtful.first(2).stream().filter(id -> !id.equals(identity)).findFirst().orElse(null);
+        if (problem == null || problem.equals(SILENT) || problem.equals(BUSY) || once || opened != link) {
+            afterKills(opened, problem);
+        } else if (other == null) {
+            afterKills(opened, null);
+        } else {
+            sendAhead(opened, protocol.kill(other, dead -> {
+                if (dead) {
+                    doubtful.remove(other);
+                    afterRound(opened, problem);
+                } else {
+                    afterKills(opened, problem);
+                }
+            }));
+        }
+    }
+
+    /** Sends a call of the router before the calls that wait. */
+    private void sendAhead(NodeLink opened, Call call) {
+        call.deadline(loop.ticker().nanoTime() + options.connectTimeout().toNanos());
+        calls.sent(call);
+        opened.send(call);
+        calls.watchAnew();
     }
 
     private void afterKills(NodeLink opened, @Nullable String problem) {
@@ -433,10 +460,7 @@ public CompletableFuture<Long> storedVersion() { return dialer.storedVersion(); 
                 call.fail(notSent());
                 return;
             }
-            call.deadline(loop.ticker().nanoTime() + options.connectTimeout().toNanos());
-            calls.sent(call);
-            opened.send(call);
-            calls.watchAnew();
+            sendAhead(opened, call);
         }
 
 @Override
@@ -529,7 +553,7 @@ public void identified(ConnectionId known) {
     /** Ends a broken channel at the node now, if that is possible. Nothing waits for the answer. */
     public void kill(ConnectionId id) {
         if (state == State.READY) {
-            send(protocol.kill(id));
+            send(protocol.kill(id, dead -> {}));
         }
     }
 

@@ -79,8 +79,8 @@ public interface NodeProtocol {
     /** A call that gives the connection another name. {@code busy} hears if the node cannot do that now. */
     Call rename(String name, Runnable busy);
 
-    /** A call that ends another connection at the node. */
-    Call kill(ConnectionId id);
+    /** A call that ends another connection at the node. It tells whether that one is surely dead. */
+    Call kill(ConnectionId id, Consumer<Boolean> dead);
 
     /** The variant for connections that carry no command on keys. Neither a fence nor a doubtful connection holds them up. */
     NodeProtocol control();

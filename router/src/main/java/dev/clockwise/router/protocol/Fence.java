@@ -47,7 +47,7 @@ public final class Fence {
             obeyNumber(greeting, number.group(1));
         } else if (ABSENT.matcher(reply).matches()) {
             greeting.accepted();
-        } else if (reply.startsWith("$") || reply.startsWith("-WRONGTYPE ")) {
+        } else if (reply.startsWith("$") || reply.startsWith("-WRONGTYPE ") || reply.startsWith("-TOOLARGE ")) {
             askStore(greeting, 0, stored -> correct(greeting, NO_NUMBER, stored));
         } else if (reply.startsWith("-NOAUTH ")) {
             greeting.refused("it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");

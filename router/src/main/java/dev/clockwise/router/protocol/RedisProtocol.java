@@ -151,8 +151,8 @@ public enum RedisProtocol implements NodeProtocol {
     }
 
     @Override
-    public Call kill(ConnectionId id) {
-        return call(reply -> {}, killing(id));
+    public Call kill(ConnectionId id, Consumer<Boolean> dead) {
+        return new OwnCall(Ask.frame(killing(id)), reply -> dead.accept(!isError(reply)), failure -> dead.accept(false));
     }
 
     private static String[] killing(ConnectionId id) {

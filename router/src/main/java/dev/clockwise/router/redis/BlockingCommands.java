@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BlockingCommands {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** A command as the client sent it, and when. */
     private record Command(RedisClient client, CommandSpec spec, @SuppressWarnings("ArrayRecordComponent") byte[][] words, PendingReply pending, long since) {}
@@ -71,7 +72,8 @@ final class BlockingCommands {
         Wait wait = waits.get(client);
         if (wait != null && !wait.recalled) {
             wait.recalled = true;
-            unblock(new ArrayList<>(List.of(wait)));
+            // An element that comes meanwhile may be lost. So this begins as soon as the command is sent.
+            CompletableFuture<?> unused = wait.connection.connectNow().thenRun(() -> unblock(new ArrayList<>(List.of(wait)), FIRST_RETRY_NANOS));
         }
     }
 
@@ -115,11 +117,11 @@ final class BlockingCommands {
                 moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>()).add(wait);
             }
         }
-        moved.values().forEach(this::unblock);
+        moved.values().forEach(atNode -> unblock(atNode, RETRY_NANOS));
     }
 
     /** Unblocks commands at one node. It tries again until all have ended, because some may not have arrived there yet, or the node may be busy. */
-    private void unblock(List<Wait> moved) {
+    private void unblock(List<Wait> moved, long retryNanos) {
         moved.removeIf(wait -> wait.connection.isClosed());
         if (moved.isEmpty()) {
             return;
@@ -141,7 +143,7 @@ final class BlockingCommands {
             }
         }
         if (left) { control.close(); }
-        CompletableFuture<?> unused = Stages.all(answers).whenComplete((done, problem) -> loop.after(RETRY_NANOS, () -> unblock(moved)));
+        CompletableFuture<?> unused = Stages.all(answers).whenComplete((done, problem) -> loop.after(retryNanos, () -> unblock(moved, Math.min(2 * retryNanos, RETRY_NANOS))));
     }
 
     /** A command that waits at one node. */
