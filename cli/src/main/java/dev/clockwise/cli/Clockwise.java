@@ -145,7 +145,8 @@ public final class Clockwise implements Runnable {
     private static Path file(String name) {
         Path file = new TopologyName(name).file();
         if (file == null) {
-            throw new TypeConversionException("it must be a file (was " + name + "): clockwise topology apply brings a file into a store");
+            throw new TypeConversionException(
+                    "it must be a file (was " + name + "): clockwise topology apply brings a file into a store");
         }
         return file;
     }
@@ -175,7 +176,8 @@ public final class Clockwise implements Runnable {
             throw thrown;
         }
         String verb = command.getCommandSpec().qualifiedName();
-        String line = withoutSecrets(String.valueOf(thrown.getMessage()), arguments).replaceAll("\\R", " ");
+        String line =
+                withoutSecrets(String.valueOf(thrown.getMessage()), arguments).replaceAll("\\R", " ");
         String help = thrown instanceof ParameterException ? suggestion(thrown) + " (see " + verb + " --help)" : "";
         terminal.tell(verb + ": " + line + help);
         return Exit.FAULT;

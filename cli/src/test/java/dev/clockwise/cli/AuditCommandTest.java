@@ -66,10 +66,13 @@ class AuditCommandTest {
             servers.add(open(RedisServer.start()));
         }
         file = folder.resolve("topology.yaml");
-        write(file, Topology.of(Node.of("a").withAddress(address(0)), Node.of("b").withAddress(address(1))));
+        write(
+                file,
+                Topology.of(Node.of("a").withAddress(address(0)), Node.of("b").withAddress(address(1))));
         open(Logs.start(new PrintStream(log, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime));
         router = open(Server.start(ServerDocument.parse(
-                "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: topology.yaml }]\n", folder.resolve("server.yaml"))));
+                "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: topology.yaml }]\n",
+                folder.resolve("server.yaml"))));
         RedisListener listener = router.clusters().get(0).listener();
         admin = open(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "test")));
         client = open(new Talk(listener.address().getPort()));
@@ -147,10 +150,13 @@ class AuditCommandTest {
         }
         awaitNameplates();
         Topology now = TopologyDocument.read(file);
-        Topology swapped = now.with(Node.of("a").withAddress(address(1))).with(Node.of("b").withAddress(address(0)));
+        Topology swapped =
+                now.with(Node.of("a").withAddress(address(1))).with(Node.of("b").withAddress(address(0)));
         for (Topology other : List.of(now.minus("b"), swapped.withEpoch(now.epoch()))) {
             Path copy = write(file.resolveSibling("other.yaml"), other);
-            assertThat(CommandRun.of("audit", "-t", copy.toString(), "--remove", "--yes", "--trust-file").err()).contains("serves another topology", "0 keys were removed");
+            assertThat(CommandRun.of("audit", "-t", copy.toString(), "--remove", "--yes", "--trust-file")
+                            .err())
+                    .contains("serves another topology", "0 keys were removed");
         }
         assertThat(count(KEPT, "kept")).isEqualTo(800);
 
@@ -171,17 +177,25 @@ class AuditCommandTest {
         assertThat(seen.get(0).get("host").asString()).isEqualTo("127.0.0.1");
         assertThat(seen.get(0).get("nodes").asInt()).isEqualTo(3);
         assertThat(seen.get(0).get("version").asInt()).isEqualTo(2);
-        assertThat(routers(now.withVersion(3), 1).at("/routers/0/state").asString()).isEqualTo("behind");
-        assertThat(routers(now.withTopology(now.topology().minus("b")), 1).at("/routers/0/state").asString()).isEqualTo("different");
+        assertThat(routers(now.withVersion(3), 1).at("/routers/0/state").asString())
+                .isEqualTo("behind");
+        assertThat(routers(now.withTopology(now.topology().minus("b")), 1)
+                        .at("/routers/0/state")
+                        .asString())
+                .isEqualTo("different");
 
         run("plan", "--address c=127.0.0.1:" + servers.get(2).port() + " --apply"); // the epoch stays
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(CommandRun.of("topology", "routers", "-t", file.toString()).text()).contains("At version 3: 1 of 1 router."));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(CommandRun.of("topology", "routers", "-t", file.toString())
+                                .text())
+                        .contains("At version 3: 1 of 1 router."));
         servers.get(2).close();
         assertThat(routers(now, 2).get("problems")).hasSize(1);
     }
 
     private JsonNode routers(Revision revision, int code) throws IOException {
-        Path other = Files.writeString(file.resolveSibling("other.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML));
+        Path other = Files.writeString(
+                file.resolveSibling("other.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML));
         CommandRun run = CommandRun.of("topology", "routers", "-t", other.toString(), "--json");
         assertThat(run.code()).as(run.err()).isEqualTo(code);
         return run.json();
@@ -201,7 +215,9 @@ class AuditCommandTest {
     }
 
     private CommandRun run(String verb, String options) {
-        return CommandRun.of(Stream.concat(Stream.of(verb, "-t", file.toString()), Stream.of(options.split(" ", -1))).filter(word -> !word.isEmpty()).toArray(String[]::new));
+        return CommandRun.of(Stream.concat(Stream.of(verb, "-t", file.toString()), Stream.of(options.split(" ", -1)))
+                .filter(word -> !word.isEmpty())
+                .toArray(String[]::new));
     }
 
     private CommandRun answering(String answer, Runnable meanwhile) {
@@ -228,7 +244,17 @@ class AuditCommandTest {
         await().atMost(PATIENCE).untilAsserted(() -> {
             for (Node node : now.topology().nodes()) {
                 try (Talk talk = new Talk(NodeAddress.of(node).port())) {
-                    assertThat(talk.ask("CLIENT LIST")).doesNotContain("changing").contains(node.isActive() ? ",version:" + router.clusters().get(0).source().current().version() + "," : "");
+                    assertThat(talk.ask("CLIENT LIST"))
+                            .doesNotContain("changing")
+                            .contains(
+                                    node.isActive()
+                                            ? ",version:"
+                                                    + router.clusters()
+                                                            .get(0)
+                                                            .source()
+                                                            .current()
+                                                            .version() + ","
+                                            : "");
                 }
             }
         });
@@ -241,11 +267,16 @@ class AuditCommandTest {
     }
 
     private static int oldValues(JsonNode document) {
-        return document.get("oldValues").get("found").valueStream().mapToInt(node -> node.get("keys").asInt()).sum();
+        return document.get("oldValues")
+                .get("found")
+                .valueStream()
+                .mapToInt(node -> node.get("keys").asInt())
+                .sum();
     }
 
     private void set(List<String> keys, String value) throws IOException {
-        assertThat(client.ask("MSET " + String.join(" " + value + " ", keys) + " " + value)).startsWith("+OK");
+        assertThat(client.ask("MSET " + String.join(" " + value + " ", keys) + " " + value))
+                .startsWith("+OK");
     }
 
     private long count(List<String> keys, String value) throws IOException {
@@ -256,7 +287,11 @@ class AuditCommandTest {
 
     private static List<String> keys(boolean moved, int count) {
         Placement ring = Placement.ring("a", "b", "c");
-        return IntStream.range(0, 20_000).mapToObj(i -> "user:" + i).filter(key -> ring.owner(key).id().equals("c") == moved).limit(count).toList();
+        return IntStream.range(0, 20_000)
+                .mapToObj(i -> "user:" + i)
+                .filter(key -> ring.owner(key).id().equals("c") == moved)
+                .limit(count)
+                .toList();
     }
 
     private static Path write(Path to, Topology topology) throws IOException {

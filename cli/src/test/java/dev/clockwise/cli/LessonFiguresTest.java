@@ -122,7 +122,8 @@ class LessonFiguresTest extends InBrowser {
         await("[data-done=false]");
         rest("scene=miss");
         assertThat(texts(".name"))
-                .containsExactly("GET user:42 → nothing", "ask the database", "SET user:42 Ada → OK", "GET user:42 → Ada");
+                .containsExactly(
+                        "GET user:42 → nothing", "ask the database", "SET user:42 Ada → OK", "GET user:42 → Ada");
         double hit = browser.eval("answer.steps[2].micros").asDouble() / 1000;
         assertThat(Double.parseDouble(text(".core b").replace(" ms", ""))).isCloseTo(hit, within(hit < 1 ? .006 : .51));
         assertThat(texts(".figure")).contains("50 ms").endsWith(text(".core b"));
@@ -138,7 +139,8 @@ class LessonFiguresTest extends InBrowser {
     private void assertEvicted(String key) throws Exception {
         Process curl = new ProcessBuilder("bash", "-c", texts(".commands code").get(0)).start();
         JsonNode run = JsonMapper.shared().readTree(curl.getInputStream());
-        assertThat(texts(".slot:not(.hollow)")).containsExactlyElementsOf(run.get("after").propertyNames());
+        assertThat(texts(".slot:not(.hollow)"))
+                .containsExactlyElementsOf(run.get("after").propertyNames());
         assertThat(texts(".core b, .slot.hollow, .row .hollow")).containsExactly(key, key, key);
     }
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The lesson for every reader and every fleet. {@link LessonFiguresTest} checks what it says. */
 class LessonPageTest extends InBrowser {
 
-    private static final List<String> SCENES = List.of("arrival", "key", "loss", "points", "weight", "copies", "miss", "full", "load");
+    private static final List<String> SCENES =
+            List.of("arrival", "key", "loss", "points", "weight", "copies", "miss", "full", "load");
     private static final String TOKEN = "0123456789abcdef";
 
     @AutoClose
@@ -57,7 +58,8 @@ class LessonPageTest extends InBrowser {
             }
         }
         assertThat(texts(".time a")).hasSameSizeAs(SCENES);
-        assertThat(browser.eval("document.querySelector('.time .act').getBoundingClientRect().right").asDouble())
+        assertThat(browser.eval("document.querySelector('.time .act').getBoundingClientRect().right")
+                        .asDouble())
                 .as("the scenes leave room for the last button")
                 .isLessThan(width);
         assertThat(places).as("the ring stays in its place").hasSize(1);

@@ -100,7 +100,8 @@ class ReadmeTest {
                         .isEqualTo(Optional.of("Ada"));
                 assertThat(((CompletableFuture<?>) values[4]).get(30, TimeUnit.SECONDS))
                         .isEqualTo(new Value.Number(3));
-                assertThat(router.fleet().table().topology()).isEqualTo(source.current().topology());
+                assertThat(router.fleet().table().topology())
+                        .isEqualTo(source.current().topology());
             }
         }
     }

@@ -49,7 +49,8 @@ final class ServedPage implements AutoCloseable {
     }
 
     private Served served() {
-        return Served.by(server.clusters().stream().map(Server.RunningCluster::listener).toList(), "1");
+        return Served.by(
+                server.clusters().stream().map(Server.RunningCluster::listener).toList(), "1");
     }
 
     /** Replaces the nodes of the cluster "cache". Only the first four have a server. */
@@ -71,8 +72,8 @@ final class ServedPage implements AutoCloseable {
 
     /** Sends one command for each key. */
     void read(List<String> keys) throws IOException {
-        try (Talk client = new Talk(
-                server.clusters().get(0).listener().address().getPort())) {
+        try (Talk client =
+                new Talk(server.clusters().get(0).listener().address().getPort())) {
             for (String key : keys) {
                 client.send("STRLEN", key);
                 client.readNumber();

@@ -28,7 +28,8 @@ import tools.jackson.databind.JsonNode;
 /** In the commands, STORE stands for the store, and ~ for the folder of the test. */
 class TopologyCommandTest {
     private static final String SECRET = "s3cret";
-    private static final String TWO = "clockwise: 1\nnodes: [{ id: a, address: 'redis://:" + SECRET + "@a.example' }, { id: b }]\n";
+    private static final String TWO =
+            "clockwise: 1\nnodes: [{ id: a, address: 'redis://:" + SECRET + "@a.example' }, { id: b }]\n";
     private static final String EMBEDDED = "clockwise: 1\nnodes: [{ id: a, address: embedded }]\n";
 
     private final Path folder;
@@ -58,15 +59,30 @@ class TopologyCommandTest {
             write("embedded.yaml", EMBEDDED);
             assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a file");
             fromTheFirstVersionToARollback();
-            assertThat(run(2, "plan -t STORE --address b=embedded --apply --force").err()).contains("only in a file");
-            for (String command : List.of("owner -t STORE k", "explain -t STORE k", "balance -t STORE", "check -t STORE", "compare -t STORE", "adopt STORE --out ~/adopted.yaml")) {
+            assertThat(run(2, "plan -t STORE --address b=embedded --apply --force")
+                            .err())
+                    .contains("only in a file");
+            for (String command : List.of(
+                    "owner -t STORE k",
+                    "explain -t STORE k",
+                    "balance -t STORE",
+                    "check -t STORE",
+                    "compare -t STORE",
+                    "adopt STORE --out ~/adopted.yaml")) {
                 CommandRun run = CommandRun.of(words(command));
-                assertThat(run.code()).as(run.err()).isEqualTo(CommandRun.of(words(command.replace("STORE", "~/two.yaml"))).code());
+                assertThat(run.code())
+                        .as(run.err())
+                        .isEqualTo(CommandRun.of(words(command.replace("STORE", "~/two.yaml")))
+                                .code());
                 assertThat(run.text() + run.err()).doesNotContain(SECRET);
             }
-            run(0, "plan -t STORE --apply --weight b=0 --address a=127.0.0.1:" + first.port() + " --address b=127.0.0.1:" + second.port());
+            run(
+                    0,
+                    "plan -t STORE --apply --weight b=0 --address a=127.0.0.1:" + first.port()
+                            + " --address b=127.0.0.1:" + second.port());
             talk.ask("SET stray 1");
-            assertThat(run(0, "audit -t STORE --remove --yes --trust-file").text()).contains("Removed 1 key");
+            assertThat(run(0, "audit -t STORE --remove --yes --trust-file").text())
+                    .contains("Removed 1 key");
             assertThat(run(1, "topology routers -t STORE").text()).contains("2 nodes answered", "No router");
         }
     }
@@ -76,32 +92,55 @@ class TopologyCommandTest {
         assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).endsWith("is now at version 1\n");
         assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).contains("nothing to apply");
         run(0, "plan -t STORE --apply --address b=redis://:" + SECRET + "@b.example");
-        JsonNode planned = run(0, "plan -t STORE --add c --address c=c.example --save ~/next.yaml --json").json();
-        assertThat(run(0, "topology apply -t STORE ~/next.yaml --json").json().get("version").asInt()).isEqualTo(3);
-        assertThat(run(1, "topology diff -t STORE 1 3").text()).contains("c joined", "b: address none → redis://b.example");
+        JsonNode planned = run(0, "plan -t STORE --add c --address c=c.example --save ~/next.yaml --json")
+                .json();
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --json")
+                        .json()
+                        .get("version")
+                        .asInt())
+                .isEqualTo(3);
+        assertThat(run(1, "topology diff -t STORE 1 3").text())
+                .contains("c joined", "b: address none → redis://b.example");
         assertThat(run(1, "topology rollback -t STORE 1").text()).contains("c left");
         run(0, "topology rollback -t STORE 1 --yes");
         run(0, "topology diff -t STORE 1 4 --json");
         run(0, "diff STORE ~/two.yaml");
 
         JsonNode history = run(0, "topology history -t STORE --json").json().get("versions");
-        assertThat(history.valueStream().map(entry -> entry.get("epoch").asInt())).containsExactly(1, 1, 2, 3);
+        assertThat(history.valueStream().map(entry -> entry.get("epoch").asInt()))
+                .containsExactly(1, 1, 2, 3);
         assertThat(history.at("/2/plan/flows")).isEqualTo(planned.get("flows"));
-        assertThat(history.at("/1/command").asString()).startsWith("clockwise plan -t ").contains("redis://b.example");
-        assertThat(run(0, "topology history -t STORE --last 1").text()).startsWith("version 4").contains(System.getProperty("user.name"), "c left", "(exact)");
-        assertThat(run(0, "topology show -t STORE --json --save ~/draft.yaml").json().at("/nodes/0/address").asString()).isEqualTo("redis://a.example");
+        assertThat(history.at("/1/command").asString())
+                .startsWith("clockwise plan -t ")
+                .contains("redis://b.example");
+        assertThat(run(0, "topology history -t STORE --last 1").text())
+                .startsWith("version 4")
+                .contains(System.getProperty("user.name"), "c left", "(exact)");
+        assertThat(run(0, "topology show -t STORE --json --save ~/draft.yaml")
+                        .json()
+                        .at("/nodes/0/address")
+                        .asString())
+                .isEqualTo("redis://a.example");
         assertThat(Files.readString(folder.resolve("draft.yaml"))).contains(SECRET, "version: 5");
-        assertThat(run(2, "topology rollback -t STORE 9").err()).contains("no version 9 (its oldest is 1, its newest 4)");
+        assertThat(run(2, "topology rollback -t STORE 9").err())
+                .contains("no version 9 (its oldest is 1, its newest 4)");
     }
 
     @Test
     void anOldDraftUndoesNoChangeUnlessItsAuthorHasSeenIt() {
         run(0, "plan -t STORE --add mine --save ~/next.yaml");
         run(0, "plan -t STORE --address b=b.example --apply"); // the epoch stays
-        for (String command : List.of("topology apply -t STORE ~/next.yaml --force", "topology apply -t STORE ~/next.yaml --over 1", "plan STORE ~/next.yaml --apply")) {
-            assertThat(run(2, command).err()).hasLineCount(1).contains("version 2 by ", "b: address none → b.example", "nothing was written");
+        for (String command : List.of(
+                "topology apply -t STORE ~/next.yaml --force",
+                "topology apply -t STORE ~/next.yaml --over 1",
+                "plan STORE ~/next.yaml --apply")) {
+            assertThat(run(2, command).err())
+                    .hasLineCount(1)
+                    .contains("version 2 by ", "b: address none → b.example", "nothing was written");
         }
-        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 2 --force").text()).endsWith("version 3\n");
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 2 --force")
+                        .text())
+                .endsWith("version 3\n");
     }
 
     @Test
@@ -137,13 +176,20 @@ class TopologyCommandTest {
         write("next.yaml", TWO + "version: 40\nepoch: 30\n");
         assertThat(run(2, "topology apply -t STORE ~/next.yaml --over 7").err()).contains("now at version 1");
         assertThat(run(0, "topology apply -t STORE ~/next.yaml").text()).contains("nothing to apply", "--over 1");
-        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 1").text()).endsWith("is now at version 40\n");
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 1").text())
+                .endsWith("is now at version 40\n");
         assertThat(TopologyDocument.read(Path.of(store)).epoch()).isEqualTo(30);
-        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 1").text()).contains("nothing to apply");
+        assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 1").text())
+                .contains("nothing to apply");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--add c", "--add c --address c=redis://:s3cret@c.example:637999", "--address b=reddis://b.example"})
+    @ValueSource(
+            strings = {
+                "--add c",
+                "--add c --address c=redis://:s3cret@c.example:637999",
+                "--address b=reddis://b.example"
+            })
     void aForgottenOrMistypedAddressNeedsForce(String change) {
         run(0, "plan -t STORE --address b=b.example --apply");
         run(0, "plan -t STORE --save ~/next.yaml " + change);
@@ -158,7 +204,9 @@ class TopologyCommandTest {
     @Test
     void embeddedIsNoHostName() throws IOException {
         write("store.yaml", EMBEDDED);
-        assertThat(run(0, "plan -t STORE --add b --address b=embedded --ask all --apply").err()).isEmpty();
+        assertThat(run(0, "plan -t STORE --add b --address b=embedded --ask all --apply")
+                        .err())
+                .isEmpty();
         for (String command : List.of("audit -t STORE", "topology routers -t STORE")) {
             assertThat(run(2, command).err()).hasLineCount(1).contains("is embedded", "clockwise up");
         }
@@ -173,14 +221,19 @@ class TopologyCommandTest {
     @Test
     void aConfigMapIsRefusedByName() throws IOException {
         Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
-        store = Files.createSymbolicLink(folder.resolve("mounted.yaml"), write("..data/mounted.yaml", TWO)).toString();
+        store = Files.createSymbolicLink(folder.resolve("mounted.yaml"), write("..data/mounted.yaml", TWO))
+                .toString();
         assertThat(run(2, "plan -t STORE --add c --apply").err()).contains("ConfigMap");
     }
 
     @Test
     void anotherRuleNeedsForce() throws IOException {
         write("next.yaml", TWO + "version: 2\nplacement: { dialect: twemproxy-ketama }\n");
-        assertThat(run(1, "topology apply -t STORE ~/next.yaml --json").json().get("applied").asBoolean()).isFalse();
+        assertThat(run(1, "topology apply -t STORE ~/next.yaml --json")
+                        .json()
+                        .get("applied")
+                        .asBoolean())
+                .isFalse();
         run(0, "topology apply -t STORE ~/next.yaml --force");
         assertThat(run(0, "topology history -t STORE").text()).contains("ring → twemproxy-ketama");
     }
@@ -188,9 +241,15 @@ class TopologyCommandTest {
     @Test
     void aMoveIsShownAndNotDisturbed() throws IOException {
         Topology two = TopologyDocument.parse(TWO, "two");
-        write("store.yaml", TopologyDocument.write(Revision.of(two).thenCopying(two.plus(Node.of("c"))), DocumentFormat.YAML));
+        write(
+                "store.yaml",
+                TopologyDocument.write(Revision.of(two).thenCopying(two.plus(Node.of("c"))), DocumentFormat.YAML));
         assertThat(run(0, "topology show -t STORE").text()).contains("state: copying", "After the move:", "3 nodes");
-        for (String command : List.of("plan -t STORE --add d --apply", "topology rollback -t STORE 2 --yes", "audit -t STORE --remove --yes", "topology apply -t ~/two.yaml STORE")) {
+        for (String command : List.of(
+                "plan -t STORE --add d --apply",
+                "topology rollback -t STORE 2 --yes",
+                "audit -t STORE --remove --yes",
+                "topology apply -t ~/two.yaml STORE")) {
             assertThat(run(2, command).err()).contains("copying");
         }
         run(0, "topology rollback -t STORE 2 --yes --force");
@@ -198,7 +257,19 @@ class TopologyCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topology", "topology show STORE", "topology diff -t x 1 STORE", "balance STORE", "balance --topologie=STORE", "import STORE", "plan --nodes a --add b --save STORE", "owner -t xSTORE k", "owner -t STORE?x=s3cret k", "owner -t zk:/ana:s3cret@host/path k"})
+    @ValueSource(
+            strings = {
+                "topology",
+                "topology show STORE",
+                "topology diff -t x 1 STORE",
+                "balance STORE",
+                "balance --topologie=STORE",
+                "import STORE",
+                "plan --nodes a --add b --save STORE",
+                "owner -t xSTORE k",
+                "owner -t STORE?x=s3cret k",
+                "owner -t zk:/ana:s3cret@host/path k"
+            })
     void noErrorRepeatsAPassword(String command) {
         store = "zk://ana:" + SECRET + "@127.0.0.1:1/path";
         assertThat(run(2, command).err()).hasLineCount(1);
@@ -223,7 +294,9 @@ class TopologyCommandTest {
     }
 
     private String[] words(String command) {
-        return Stream.of(command.split(" ", -1)).map(word -> word.replace("~", folder.toString()).replace("STORE", store)).toArray(String[]::new);
+        return Stream.of(command.split(" ", -1))
+                .map(word -> word.replace("~", folder.toString()).replace("STORE", store))
+                .toArray(String[]::new);
     }
 
     private Path write(String name, String text) throws IOException {

@@ -326,11 +326,12 @@ class UpCommandTest {
         try (LocalRedis a = LocalRedis.start();
                 LocalRedis b = LocalRedis.start();
                 LocalRedis c = LocalRedis.start()) {
-            String nodes = Stream.of(a, b, c)
-                    .map(each -> "127.0.0.1:" + each.port())
-                    .collect(Collectors.joining(","));
+            String nodes =
+                    Stream.of(a, b, c).map(each -> "127.0.0.1:" + each.port()).collect(Collectors.joining(","));
             try (Up up = up("--nodes", nodes, "--admin-port", "0")) {
-                assertThat(up.get("/page/run").statusCode()).as("no Redis for the lesson").isEqualTo(404);
+                assertThat(up.get("/page/run").statusCode())
+                        .as("no Redis for the lesson")
+                        .isEqualTo(404);
                 int port = Integer.parseInt(up.first(SERVING));
                 while (!"+OK".equals(answer(port, "SET {u}:0 x"))) {
                     Thread.onSpinWait();

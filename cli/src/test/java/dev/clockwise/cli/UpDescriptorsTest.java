@@ -56,15 +56,20 @@ class UpDescriptorsTest {
             assertThat(health(admin)).startsWith("HTTP/1.1 200");
             assertThat(atSecond.ask("SET where second")).isEqualTo("+OK\r\n");
             topology(2, second);
-            await().atMost(Duration.ofSeconds(30)).until(() -> ordinary.ask("GET where").contains("second"));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> ordinary.ask("GET where").contains("second"));
 
             for (Talk client : greedy) {
                 client.close();
             }
             List<Talk> later = new ArrayList<>();
-            await().atMost(Duration.ofSeconds(30)).until(() -> later.addAll(admitted(port)) && later.size() >= greedy.size());
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> later.addAll(admitted(port)) && later.size() >= greedy.size());
             assertThat(ordinary.ask("WATCH k")).isEqualTo("+OK\r\n");
-            assertThat(folder.resolve("log")).content(UTF_8).contains("ulimit -n").doesNotContain("Too many open files");
+            assertThat(folder.resolve("log"))
+                    .content(UTF_8)
+                    .contains("ulimit -n")
+                    .doesNotContain("Too many open files");
         } finally {
             for (AutoCloseable each : held) {
                 each.close();
@@ -94,14 +99,16 @@ class UpDescriptorsTest {
     private Path topology(int epoch, RedisServer node) throws IOException {
         return Files.writeString(
                 folder.resolve("topology.yaml"),
-                "clockwise: 1\nepoch: " + epoch + "\nnodes:\n  - { id: a, address: \"127.0.0.1:" + node.port() + "\" }\n");
+                "clockwise: 1\nepoch: " + epoch + "\nnodes:\n  - { id: a, address: \"127.0.0.1:" + node.port()
+                        + "\" }\n");
     }
 
     private Process up(Path topology) throws IOException {
         String line = "ulimit -n 256 && exec \"$0\" -XX:TieredStopAtLevel=1 -cp \"$1\" " + Clockwise.class.getName()
                 + " up --port 0 --admin-port 0 --threads 2 -t \"$2\"";
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process up = new ProcessBuilder("sh", "-c", line, java, System.getProperty("java.class.path"), topology.toString())
+        Process up = new ProcessBuilder(
+                        "sh", "-c", line, java, System.getProperty("java.class.path"), topology.toString())
                 .redirectError(folder.resolve("log").toFile())
                 .start();
         held.add(() -> up.destroyForcibly().waitFor());
@@ -109,7 +116,11 @@ class UpDescriptorsTest {
     }
 
     private static int port(Process up, String beginning) {
-        String line = up.inputReader(UTF_8).lines().filter(each -> each.startsWith(beginning)).findFirst().orElseThrow();
+        String line = up.inputReader(UTF_8)
+                .lines()
+                .filter(each -> each.startsWith(beginning))
+                .findFirst()
+                .orElseThrow();
         return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
     }
 

@@ -160,8 +160,9 @@ class UpDocumentTest {
         CommandRun run = CommandRun.of("up", "-c", second.toString());
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
-                .endsWith("clockwise up: cannot listen on 127.0.0.1:" + port
-                        + " (Address already in use): end what listens there, or name another port, 0 for any that is free; nothing was started\n");
+                .endsWith(
+                        "clockwise up: cannot listen on 127.0.0.1:" + port
+                                + " (Address already in use): end what listens there, or name another port, 0 for any that is free; nothing was started\n");
     }
 
     private static final String TWO = """

@@ -1,14 +1,12 @@
 package dev.clockwise.cli;
 
-import java.net.Socket;
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.testkit.EtcdEnsemble;
-import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Peer;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
@@ -17,6 +15,8 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Store;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,8 @@ class UpEmbeddedTest {
 
     /** A minus before the process id sends the signal to the whole group. */
     private static void signal(Process up, String kill) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", kill + up.pid()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", kill + up.pid()).start().waitFor())
+                .isZero();
     }
 
     @ParameterizedTest
@@ -100,7 +101,8 @@ class UpEmbeddedTest {
     })
     void itServesAndLeavesNothing(boolean installed, String kill, int code) throws Exception {
         if (installed) {
-            Files.createSymbolicLink(folder.resolve("redis-server"), RedisServer.version().path());
+            Files.createSymbolicLink(
+                    folder.resolve("redis-server"), RedisServer.version().path());
         }
         Process up = up("--port", "0", "--admin-port", "off", "--threads", "1");
         try (Talk client = connect(up, "serving");
@@ -126,23 +128,31 @@ class UpEmbeddedTest {
 
     @Test
     void aServerDocumentGetsServersThatAnswerUntilTheRouterHasDrained() throws Exception {
-        Path topology = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: embedded }]");
+        Path topology =
+                Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: embedded }]");
         Path document = Files.writeString(
                 folder.resolve("server.yaml"),
                 "clockwise: 1\nadmin: { address: '127.0.0.1:0' }\ndrain: 60s\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: t.yaml }]");
         Process up = up("-c", document.toString());
         try (Talk client = connect(up, "serving");
-                Talk node = new Talk(Integer.parseInt(Files.readString(topology).replaceFirst("(?s).*\\.1:(\\d+).*", "$1")))) {
+                Talk node = new Talk(
+                        Integer.parseInt(Files.readString(topology).replaceFirst("(?s).*\\.1:(\\d+).*", "$1")))) {
             try (Socket admin = new Socket(InetAddress.getLoopbackAddress(), port(up, "admin"))) {
-                admin.getOutputStream().write("POST /page/run?scene=miss HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-                assertThat(admin.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 200");
+                admin.getOutputStream()
+                        .write("POST /page/run?scene=miss HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                assertThat(admin.getInputStream())
+                        .asString(StandardCharsets.UTF_8)
+                        .startsWith("HTTP/1.1 200");
             }
             client.send("BLPOP", "list", "0");
             while (!node.ask("INFO clients").contains("blocked_clients:1")) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
             signal(up, "kill -INT -");
-            assertThat(up.inputReader(StandardCharsets.UTF_8).lines().anyMatch(line -> line.contains("takes no more clients"))).isTrue();
+            assertThat(up.inputReader(StandardCharsets.UTF_8)
+                            .lines()
+                            .anyMatch(line -> line.contains("takes no more clients")))
+                    .isTrue();
             node.send("RPUSH", "list", "last");
             assertThat(client.read()).asString(StandardCharsets.UTF_8).endsWith("last\r\n");
         }
@@ -152,10 +162,12 @@ class UpEmbeddedTest {
 
     @Test
     void planAddsAnEmbeddedNode() throws Exception {
-        Path file = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: '127.0.0.1:1' }]");
+        Path file =
+                Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: '127.0.0.1:1' }]");
         Process up = up("-t", file.toString(), "--port", "0", "--admin-port", "off");
         try (Talk client = connect(up, "serving")) {
-            CommandRun plan = CommandRun.of("plan", "-t", file.toString(), "--remove", "a", "--add", "b", "--address", "b=embedded", "--apply");
+            CommandRun plan = CommandRun.of(
+                    "plan", "-t", file.toString(), "--remove", "a", "--add", "b", "--address", "b=embedded", "--apply");
             assertThat(plan.code()).as(plan.err()).isZero();
             while (!client.ask("SET k v").equals("+OK\r\n")) {
                 TimeUnit.MILLISECONDS.sleep(10);
@@ -177,14 +189,21 @@ class UpEmbeddedTest {
             Process up = up("-t", store.name(), "--port", "0", "--admin-port", "off", "--threads", "1");
             try (Talk client = connect(up, "serving");
                     TopologySource source = TopologySource.open(store.name())) {
-                source.propose(1, first.then(Topology.of(Node.of("a").withAddress("embedded"))), "test").toCompletableFuture().get();
-                assertThat(up.inputReader(StandardCharsets.UTF_8).lines().anyMatch(line -> line.contains("embedded works only in a file"))).isTrue();
+                source.propose(1, first.then(Topology.of(Node.of("a").withAddress("embedded"))), "test")
+                        .toCompletableFuture()
+                        .get();
+                assertThat(up.inputReader(StandardCharsets.UTF_8)
+                                .lines()
+                                .anyMatch(line -> line.contains("embedded works only in a file")))
+                        .isTrue();
                 etcd.kill(0);
                 assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
             }
             up.destroyForcibly().waitFor();
-            Path document = Files.writeString(folder.resolve("server.yaml"),
-                    "clockwise: 1\nadmin: off\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: '" + store.name() + "' }]");
+            Path document = Files.writeString(
+                    folder.resolve("server.yaml"),
+                    "clockwise: 1\nadmin: off\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: '"
+                            + store.name() + "' }]");
             try (Talk client = connect(up("-c", document.toString()), "serving")) {
                 assertThat(client.ask("INCR k")).isEqualTo(":2\r\n");
             }

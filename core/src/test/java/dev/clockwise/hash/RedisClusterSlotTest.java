@@ -2,8 +2,8 @@ package dev.clockwise.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -81,7 +81,8 @@ public final class LocalRedis implements AutoCloseable {
         if (port == 0) {
             return start(options);
         }
-        List<String> command = new ArrayList<>(List.of(RedisBinary.chosen().path().toString()));
+        List<String> command =
+                new ArrayList<>(List.of(RedisBinary.chosen().path().toString()));
         command.addAll(List.of("--port", "" + port, "--bind", HOST, "--save", "", "--appendonly", "no"));
         command.addAll(List.of(options));
         command.addAll(List.of("--daemonize", "no", "--logfile", "", "--loglevel", "notice"));
@@ -127,7 +128,8 @@ public final class LocalRedis implements AutoCloseable {
 
     private static void readLog(Watchdog watchdog, CompletableFuture<Long> pid) {
         List<String> lines = new ArrayList<>();
-        try (BufferedReader log = new BufferedReader(new InputStreamReader(watchdog.output(), StandardCharsets.UTF_8))) {
+        try (BufferedReader log =
+                new BufferedReader(new InputStreamReader(watchdog.output(), StandardCharsets.UTF_8))) {
             for (String line = log.readLine(); line != null; line = log.readLine()) {
                 Matcher ready = READY.matcher(line);
                 if (ready.find()) {

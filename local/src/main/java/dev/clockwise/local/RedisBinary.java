@@ -60,7 +60,9 @@ public record RedisBinary(Path path, String product, String version) {
                 return probe(Path.of(wish).toAbsolutePath());
             } catch (IOException unfit) {
                 throw new IOException(
-                        VARIABLE + " must be \"bundled\" or the path of a Redis or Valkey server, 6.2 or newer: " + unfit.getMessage(), unfit);
+                        VARIABLE + " must be \"bundled\" or the path of a Redis or Valkey server, 6.2 or newer: "
+                                + unfit.getMessage(),
+                        unfit);
             }
         }
         return unpack(bundledFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
@@ -86,8 +88,9 @@ public record RedisBinary(Path path, String product, String version) {
             case "Linux aarch64" -> List.of("redis-server-6.2.7-linux-arm64");
             case "Mac OS X x86_64" -> List.of("redis-server-6.2.6-v5-darwin-amd64");
             case "Mac OS X aarch64" -> List.of("redis-server-6.2.6-v5-darwin-arm64");
-            default -> throw new IOException("no Redis is bundled for " + platform
-                    + ": install redis-server or valkey-server, 6.2 or newer (on Windows, use WSL)");
+            default ->
+                throw new IOException("no Redis is bundled for " + platform
+                        + ": install redis-server or valkey-server, 6.2 or newer (on Windows, use WSL)");
         };
     }
 
@@ -111,7 +114,8 @@ public record RedisBinary(Path path, String product, String version) {
             }
         }
         watchdog.close();
-        throw new IOException("the bundled Redis does not run here (" + reason + "): install redis-server or valkey-server, 6.2 or newer");
+        throw new IOException("the bundled Redis does not run here (" + reason
+                + "): install redis-server or valkey-server, 6.2 or newer");
     }
 
     private static RedisBinary probe(Path file) throws IOException, InterruptedException {
@@ -125,7 +129,8 @@ public record RedisBinary(Path path, String product, String version) {
             String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             Matcher found = VERSION.matcher(said);
             if (!found.find()) {
-                throw new IOException(file + " says \"" + said.lines().findFirst().orElse("") + "\"");
+                throw new IOException(
+                        file + " says \"" + said.lines().findFirst().orElse("") + "\"");
             }
             RedisBinary binary = new RedisBinary(file, found.group(1) == null ? "Valkey" : "Redis", found.group(2));
             if (!binary.isAtLeast(6, 2)) {

@@ -6,9 +6,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.security.SecureRandom;
 
 /**
  * A shell that owns a private folder, and perhaps a program in it. It removes both when its standard input ends.
@@ -49,7 +49,8 @@ public final class Watchdog implements AutoCloseable {
     /** Makes the folder and runs the command in it. With an empty command, it guards only the folder. */
     Watchdog(String prefix, List<String> command) throws IOException {
         if (!Files.isExecutable(Path.of("/bin/sh"))) {
-            throw new IOException("local Redis servers need /bin/sh: use Linux, macOS or WSL, or name servers of your own");
+            throw new IOException(
+                    "local Redis servers need /bin/sh: use Linux, macOS or WSL, or name servers of your own");
         }
         folder = Path.of(System.getProperty("java.io.tmpdir"), prefix + Long.toUnsignedString(NAMES.nextLong(), 36))
                 .toAbsolutePath();
@@ -67,7 +68,8 @@ public final class Watchdog implements AutoCloseable {
         if (first != '\n') {
             close();
             String said = first < 0 ? "" : (char) first + new String(output().readAllBytes(), StandardCharsets.UTF_8);
-            throw new IOException("no folder for Redis (" + said.strip() + "): set java.io.tmpdir to a writable folder");
+            throw new IOException(
+                    "no folder for Redis (" + said.strip() + "): set java.io.tmpdir to a writable folder");
         }
     }
 

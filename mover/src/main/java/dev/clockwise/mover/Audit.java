@@ -46,14 +46,24 @@ public final class Audit implements AutoCloseable {
      * @param complete whether all keys were looked at
      * @param problem why the server could not be read; else null
      */
-    public record Count(List<String> ids, long seen, long stray, long onlyCopies, List<String> examples, boolean complete, @Nullable String problem) {}
+    public record Count(
+            List<String> ids,
+            long seen,
+            long stray,
+            long onlyCopies,
+            List<String> examples,
+            boolean complete,
+            @Nullable String problem) {}
 
     /** One Redis process. Several nodes may name it, even by different addresses. */
     static final class Server {
         final Visit visit;
         final List<Node> nodes = new ArrayList<>();
         final Set<Value.Text> strayKeys = new LinkedHashSet<>();
-        @Nullable String problem;
+
+        @Nullable
+        String problem;
+
         private @Nullable String runId;
         private long stray;
         private long onlyCopies;
@@ -78,8 +88,18 @@ public final class Audit implements AutoCloseable {
         }
 
         private Count count() {
-            List<String> examples = strayKeys.stream().limit(EXAMPLES).map(key -> Wording.key(key.bytes(), 0, key.bytes().length)).toList();
-            return new Count(nodes.stream().map(Node::id).toList(), visit.seen(), stray, onlyCopies, examples, visit.sawAll() && problem == null, problem);
+            List<String> examples = strayKeys.stream()
+                    .limit(EXAMPLES)
+                    .map(key -> Wording.key(key.bytes(), 0, key.bytes().length))
+                    .toList();
+            return new Count(
+                    nodes.stream().map(Node::id).toList(),
+                    visit.seen(),
+                    stray,
+                    onlyCopies,
+                    examples,
+                    visit.sawAll() && problem == null,
+                    problem);
         }
     }
 
@@ -110,7 +130,9 @@ public final class Audit implements AutoCloseable {
     }
 
     private void identify() {
-        List<Server> all = placement.topology().nodes().stream().map(node -> new Server(new Visit(nodes, node, Long.MAX_VALUE))).toList();
+        List<Server> all = placement.topology().nodes().stream()
+                .map(node -> new Server(new Visit(nodes, node, Long.MAX_VALUE)))
+                .toList();
         Visit.each(all, server -> server.attempt(() -> server.runId = server.visit.field("server", "run_id")));
         Map<String, Server> byRunId = new HashMap<>();
         for (Server each : all) {

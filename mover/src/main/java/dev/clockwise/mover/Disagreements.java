@@ -1,12 +1,13 @@
 package dev.clockwise.mover;
 
+import dev.clockwise.Node;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
 import java.util.Set;
-import java.util.HashSet;
 import java.util.function.Consumer;
-import dev.clockwise.Node;
+
 /** Compares the nameplates at a node, and tells once of each router that places keys otherwise. Used in one event loop. */
 final class Disagreements {
     /** Routers take a change at different moments. After so many seconds it is a fault. */
@@ -28,8 +29,12 @@ final class Disagreements {
 
     /** Looks at all plates of one node, this router's among them. */
     void look(Node node, List<Nameplate> all, long second) {
-        List<Nameplate> plates = all.stream().filter(plate -> !plate.serves().equals(Nameplate.UNTOLD) && !plate.serves().equals(Nameplate.CHANGING)).toList();
-        List<Nameplate> own = plates.stream().filter(plate -> plate.router().equals(self)).toList();
+        List<Nameplate> plates = all.stream()
+                .filter(plate -> !plate.serves().equals(Nameplate.UNTOLD)
+                        && !plate.serves().equals(Nameplate.CHANGING))
+                .toList();
+        List<Nameplate> own =
+                plates.stream().filter(plate -> plate.router().equals(self)).toList();
         if (own.isEmpty()) {
             return;
         }
@@ -39,7 +44,9 @@ final class Disagreements {
         }
         long version = own.get(0).version();
         for (Nameplate other : plates) {
-            if (own.stream().anyMatch(plate -> plate.version() == other.version() && plate.serves().equals(other.serves()))) {
+            if (own.stream()
+                    .anyMatch(plate ->
+                            plate.version() == other.version() && plate.serves().equals(other.serves()))) {
                 continue;
             }
             Pair pair = new Pair(version, other.router(), other.version());
@@ -47,9 +54,11 @@ final class Disagreements {
             if ((other.version() == version || seconds >= LONG_SECONDS) && told.add(pair)) {
                 String what = other.version() == version
                         ? "serves another topology under the same version " + version
-                        : "has served version " + other.version() + " for " + seconds + " s, while this router serves version " + version;
-                log.accept("router " + other.router() + " at node " + node.quotedId() + " " + what
-                        + ": clients may miss each other's writes; give all routers the same topology, with a higher version");
+                        : "has served version " + other.version() + " for " + seconds
+                                + " s, while this router serves version " + version;
+                log.accept(
+                        "router " + other.router() + " at node " + node.quotedId() + " " + what
+                                + ": clients may miss each other's writes; give all routers the same topology, with a higher version");
             }
         }
     }

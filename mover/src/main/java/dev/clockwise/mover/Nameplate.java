@@ -30,7 +30,9 @@ record Nameplate(String router, String serves, long version, long standInMillis)
 
     /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
     static String role(Topology topology, Node node) {
-        return UUID.nameUUIDFromBytes((topology.placementFingerprint() + " " + node.id()).getBytes(StandardCharsets.UTF_8)).toString();
+        return UUID.nameUUIDFromBytes(
+                        (topology.placementFingerprint() + " " + node.id()).getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     /** The routers in a reply to {@code CLIENT LIST}. */
@@ -39,7 +41,8 @@ record Nameplate(String router, String serves, long version, long standInMillis)
         Map<String, Long> silent = new LinkedHashMap<>();
         for (Matcher name = NAME.matcher(clients); name.find(); ) {
             if (name.group(2) != null) {
-                plates.add(new Nameplate(name.group(1), name.group(2), Long.parseLong(name.group(3)), Long.parseLong(name.group(4))));
+                plates.add(new Nameplate(
+                        name.group(1), name.group(2), Long.parseLong(name.group(3)), Long.parseLong(name.group(4))));
             } else if (!name.group(1).startsWith(Nodes.MOVER)) {
                 silent.merge(name.group(1), name.group(5) == null ? 0 : Long.parseLong(name.group(5)), Math::max);
             }

@@ -1,8 +1,5 @@
 package dev.clockwise.mover;
 
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.Fleet;
@@ -17,9 +14,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shows at each node what a router serves there, so that an {@link Audit} deletes nothing by another topology. It costs one
@@ -71,9 +71,13 @@ public final class Nameplates implements AutoCloseable {
     private void tick() {
         refresh();
         if (seconds % LOOK_SECONDS == 0 && !shown.isEmpty()) {
-            Map.Entry<Node, Shown> next = List.copyOf(shown.entrySet()).get(Math.floorMod(seconds / LOOK_SECONDS, shown.size()));
-            CompletableFuture<?> unused = next.getValue().line().send(List.of("CLIENT", "LIST"), List.of())
-                    .thenAccept(clients -> disagreements.look(next.getKey(), Nameplate.in(clients.toString()), seconds));
+            Map.Entry<Node, Shown> next =
+                    List.copyOf(shown.entrySet()).get(Math.floorMod(seconds / LOOK_SECONDS, shown.size()));
+            CompletableFuture<?> unused = next.getValue()
+                    .line()
+                    .send(List.of("CLIENT", "LIST"), List.of())
+                    .thenAccept(
+                            clients -> disagreements.look(next.getKey(), Nameplate.in(clients.toString()), seconds));
         }
         seconds++;
     }
@@ -86,7 +90,8 @@ public final class Nameplates implements AutoCloseable {
         Revision served = nodes.revision();
         Topology now = served.topology();
         boolean changing = latest.version() > served.version();
-        Set<Node> wanted = Stream.concat(now.nodes().stream(), changing ? latest.topology().nodes().stream() : Stream.empty())
+        Set<Node> wanted = Stream.concat(
+                        now.nodes().stream(), changing ? latest.topology().nodes().stream() : Stream.empty())
                 .filter(Node::isActive)
                 .collect(Collectors.toSet());
         Map.copyOf(shown).forEach((node, plate) -> {

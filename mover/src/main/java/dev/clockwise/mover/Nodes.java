@@ -11,12 +11,12 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
-import dev.clockwise.router.protocol.Fence;
-import dev.clockwise.router.protocol.Ask;
-import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -117,7 +117,9 @@ final class Nodes implements AutoCloseable {
         loop.watch(new TableWatcher() {
             @Override
             public CompletableFuture<Void> prepare(RoutingTable next) {
-                return coming.apply(next.revision(), next.placement()).exceptionally(problem -> null).thenRunAsync(() -> {}, loop());
+                return coming.apply(next.revision(), next.placement())
+                        .exceptionally(problem -> null)
+                        .thenRunAsync(() -> {}, loop());
             }
 
             @Override
@@ -142,7 +144,8 @@ final class Nodes implements AutoCloseable {
 
         /** Sends a command. An error reply fails the result. */
         CompletableFuture<Value> send(List<String> words, List<byte[]> keys) {
-            byte[][] all = Stream.concat(words.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)), keys.stream())
+            byte[][] all = Stream.concat(
+                            words.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)), keys.stream())
                     .toArray(byte[][]::new);
             return CompletableFuture.completedFuture(all).thenComposeAsync(this::sendInLoop, loop());
         }

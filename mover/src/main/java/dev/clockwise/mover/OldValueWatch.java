@@ -56,7 +56,8 @@ public final class OldValueWatch {
         CompletableFuture<OldValues> search = CompletableFuture.supplyAsync(
                         () -> isSame(before, after) ? earlier.join() : search(before, after),
                         task -> new Thread(task, "clockwise-old-values").start())
-                .exceptionally(problem -> new OldValues(List.of(), active(after).stream().map(Node::id).toList()));
+                .exceptionally(problem -> new OldValues(
+                        List.of(), active(after).stream().map(Node::id).toList()));
         coming = new Change(next.version(), search);
         return search;
     }
@@ -71,7 +72,11 @@ public final class OldValueWatch {
     private OldValues search(Placement before, Placement after) {
         List<Node> gaining = Movement.bestMethod(before, after) == Method.COUNTED
                 ? active(after)
-                : Movement.of(before, after).flows().stream().map(Flow::to).filter(Node::isActive).distinct().toList();
+                : Movement.of(before, after).flows().stream()
+                        .map(Flow::to)
+                        .filter(Node::isActive)
+                        .distinct()
+                        .toList();
         Set<String> rerouted = nodes.reroutes() ? nodes.down() : Set.of();
         BooleanSupplier early = () -> nodes.placement().topology().equals(before.topology());
         OldValues old = new OldValues.Search(nodes, before, after, rerouted, early).at(gaining, PATIENCE);

@@ -37,8 +37,10 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
     public record Holder(Node node, long keys, long seen, boolean complete) {
         /** The finding, for people. */
         public String sentence() {
-            return "node " + node.quotedId() + " already holds " + (complete ? "" : "at least ") + Wording.plural(keys, "key")
-                    + " that it gains (counted among " + (complete ? "all its " : "a sample of ") + Wording.plural(seen, "key")
+            return "node " + node.quotedId() + " already holds " + (complete ? "" : "at least ")
+                    + Wording.plural(keys, "key")
+                    + " that it gains (counted among " + (complete ? "all its " : "a sample of ")
+                    + Wording.plural(seen, "key")
                     + "), so old values can come back";
         }
     }
@@ -52,11 +54,13 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
 
     /** Writes its fields into the object that is open. */
     public Json write(Json json) {
-        return json
-                .array("found", found, each -> json.object(() -> json.node("id", each.node())
-                        .number("keys", each.keys())
-                        .number("seen", each.seen())
-                        .flag("complete", each.complete())))
+        return json.array(
+                        "found",
+                        found,
+                        each -> json.object(() -> json.node("id", each.node())
+                                .number("keys", each.keys())
+                                .number("seen", each.seen())
+                                .flag("complete", each.complete())))
                 .array("unchecked", unchecked, json::text);
     }
 
@@ -85,7 +89,11 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
                             .filter(each -> each.keys() > 0)
                             .sorted(Comparator.comparing(each -> each.node().id(), Node.ID_ORDER))
                             .toList(),
-                    gaining.stream().filter(node -> !samples.containsKey(node)).map(Node::id).sorted(Node.ID_ORDER).toList());
+                    gaining.stream()
+                            .filter(node -> !samples.containsKey(node))
+                            .map(Node::id)
+                            .sorted(Node.ID_ORDER)
+                            .toList());
         }
 
         private void sample(Visit visit, Map<Node, Holder> samples) {

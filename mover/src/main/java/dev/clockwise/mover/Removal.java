@@ -70,34 +70,43 @@ public final class Removal {
     private void checkAll() {
         checkSource();
         if (revision.state() != Revision.State.PLAIN) {
-            throw new Stop("the topology's state must be plain (was " + revision.state().word() + "), or stray keys may be the copies of a move: wait for its end");
+            throw new Stop("the topology's state must be plain (was "
+                    + revision.state().word() + "), or stray keys may be the copies of a move: wait for its end");
         }
         if (topology.replicas() > 1) {
-            throw new Stop("the topology has replicas: " + topology.replicas() + ", so stray keys may be copies: if no client keeps copies, set replicas: 1");
+            throw new Stop("the topology has replicas: " + topology.replicas()
+                    + ", so stray keys may be copies: if no client keeps copies, set replicas: 1");
         }
         for (Server server : servers.stream().filter(Server::isActive).toList()) {
             if (server.problem != null) {
-                throw new Stop(name(server) + " could not be read, so other nodes may serve its keys: try again when it answers");
+                throw new Stop(name(server)
+                        + " could not be read, so other nodes may serve its keys: try again when it answers");
             }
             if (!server.visit.field("replication", "role").equals("master")) {
-                throw new Stop(name(server) + " is a replica, so a deletion elsewhere may reach it: give it the address of a primary");
+                throw new Stop(name(server)
+                        + " is a replica, so a deletion elsewhere may reach it: give it the address of a primary");
             }
             check(server);
         }
-        servers.stream().filter(server -> !server.isActive() && server.problem == null).forEach(this::check);
+        servers.stream()
+                .filter(server -> !server.isActive() && server.problem == null)
+                .forEach(this::check);
     }
 
     private void checkSource() {
         if (!unchanged.getAsBoolean()) {
-            throw new Stop("the topology has changed since it was read at version " + revision.version() + ": run the audit again");
+            throw new Stop("the topology has changed since it was read at version " + revision.version()
+                    + ": run the audit again");
         }
     }
 
     /** Checks the fence and the routers at a server. Gives the routers. */
     private List<Nameplate> check(Server server) {
         if (server.visit.ask("GET", Nodes.FENCE) instanceof Value.Text fence
-                && !(fence.toString().matches("[0-9]{1,18}") && Long.parseLong(fence.toString()) <= revision.version())) {
-            throw new Stop(name(server) + " is fenced at version " + Wording.brief(fence.toString()) + ", and the topology has version " + revision.version() + ": name the newest one");
+                && !(fence.toString().matches("[0-9]{1,18}")
+                        && Long.parseLong(fence.toString()) <= revision.version())) {
+            throw new Stop(name(server) + " is fenced at version " + Wording.brief(fence.toString())
+                    + ", and the topology has version " + revision.version() + ": name the newest one");
         }
         List<Nameplate> plates = server.visit.routers();
         if (plates.isEmpty() && server.isActive() && !trusted) {
@@ -116,10 +125,12 @@ public final class Removal {
             }
         } else if (plate.serves().equals(Nameplate.CHANGING)) {
             throw new Stop(router + " is changing its topology: run the audit again");
-        } else if (server.nodes.stream().anyMatch(node -> Nameplate.role(topology, node).equals(plate.serves()))) {
+        } else if (server.nodes.stream()
+                .anyMatch(node -> Nameplate.role(topology, node).equals(plate.serves()))) {
             agreeing.add(plate.router());
         } else {
-            throw new Stop(router + " serves another topology at " + name(server) + " (its version is " + plate.version() + ", the file's is " + revision.version()
+            throw new Stop(router + " serves another topology at " + name(server) + " (its version is "
+                    + plate.version() + ", the file's is " + revision.version()
                     + "): name the file that it serves, or wait until it has adopted this one");
         }
     }
@@ -135,7 +146,8 @@ public final class Removal {
         Visit visit = server.visit;
         visit.ask("WATCH", Nodes.FENCE);
         visit.ask("WATCH", batch);
-        long life = check(server).stream().mapToLong(Nameplate::standInMillis).max().orElse(0);
+        long life =
+                check(server).stream().mapToLong(Nameplate::standInMillis).max().orElse(0);
         List<byte[]> keys = life == 0 ? batch : outliving(visit, batch, life);
         checkSource();
         if (keys.isEmpty()) {
@@ -152,8 +164,12 @@ public final class Removal {
 
     /** Leaves out the keys that a stand-in may serve. They expire soon anyway. */
     private static List<byte[]> outliving(Visit visit, List<byte[]> keys, long millis) {
-        long[] left = visit.askEach("PTTL", keys).stream().mapToLong(visit::number).toArray();
-        return IntStream.range(0, left.length).filter(i -> left[i] < 0 || left[i] > millis).mapToObj(keys::get).toList();
+        long[] left =
+                visit.askEach("PTTL", keys).stream().mapToLong(visit::number).toArray();
+        return IntStream.range(0, left.length)
+                .filter(i -> left[i] < 0 || left[i] > millis)
+                .mapToObj(keys::get)
+                .toList();
     }
 
     private static String name(Server server) {

@@ -52,10 +52,25 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
      * @param version the lowest that it tells; null if it tells none
      * @param state how it stands to the document
      */
-    public record Seen(String name, String host, Instant since, int nodes, @Nullable Long version, State state) {
+    public record Seen(
+            String name,
+            String host,
+            Instant since,
+            int nodes,
+            @Nullable Long version,
+            State state) {
         private Seen with(Seen other, int allNodes) {
-            Long lowest = Stream.of(version, other.version).filter(Objects::nonNull).min(Long::compare).orElse(null);
-            return new Seen(name, host, since.isBefore(other.since) ? since : other.since, allNodes, lowest, state.compareTo(other.state) > 0 ? state : other.state);
+            Long lowest = Stream.of(version, other.version)
+                    .filter(Objects::nonNull)
+                    .min(Long::compare)
+                    .orElse(null);
+            return new Seen(
+                    name,
+                    host,
+                    since.isBefore(other.since) ? since : other.since,
+                    allNodes,
+                    lowest,
+                    state.compareTo(other.state) > 0 ? state : other.state);
         }
     }
 
@@ -72,13 +87,17 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
         try (Nodes nodes = Nodes.open(all, revision.version(), options)) {
             Visit.each(all, node -> {
                 try (Visit visit = new Visit(nodes, node, Long.MAX_VALUE)) {
-                    at(visit, revision).forEach((name, router) -> routers.merge(name, router, (a, b) -> a.with(b, a.nodes() + 1)));
+                    at(visit, revision)
+                            .forEach((name, router) -> routers.merge(name, router, (a, b) -> a.with(b, a.nodes() + 1)));
                 } catch (Stop e) {
                     problems.put(node, String.valueOf(e.getMessage()));
                 }
             });
         }
-        return new Routers(List.copyOf(new TreeMap<>(routers).values()), all.size() - problems.size(), problems.values().stream().sorted().toList());
+        return new Routers(
+                List.copyOf(new TreeMap<>(routers).values()),
+                all.size() - problems.size(),
+                problems.values().stream().sorted().toList());
     }
 
     private static Map<String, Seen> at(Visit visit, Revision revision) {
@@ -92,10 +111,17 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
         for (String line : clients.lines().toList()) {
             Matcher connection = CONNECTION.matcher(line);
             for (Nameplate named : connection.find() ? Nameplate.in(line) : List.<Nameplate>of()) {
-                Nameplate plate = named.serves().equals(Nameplate.UNTOLD) ? byRouter.getOrDefault(named.router(), named) : named;
+                Nameplate plate =
+                        named.serves().equals(Nameplate.UNTOLD) ? byRouter.getOrDefault(named.router(), named) : named;
                 State state = state(plate, revision.version(), role);
                 Instant since = now.minusSeconds(Long.parseLong(connection.group(2)));
-                Seen router = new Seen(plate.router(), connection.group(1), since, 1, state == State.UNTOLD ? null : plate.version(), state);
+                Seen router = new Seen(
+                        plate.router(),
+                        connection.group(1),
+                        since,
+                        1,
+                        state == State.UNTOLD ? null : plate.version(),
+                        state);
                 routers.merge(plate.router(), router, (a, b) -> a.with(b, 1));
             }
         }

@@ -66,7 +66,9 @@ final class Visit implements AutoCloseable {
 
     /** Sends the command once for each key, in one pipeline. */
     List<Value> askEach(String command, List<byte[]> keys) {
-        List<CompletableFuture<Value>> replies = keys.stream().map(key -> line.send(List.of(command), List.of(key))).toList();
+        List<CompletableFuture<Value>> replies = keys.stream()
+                .map(key -> line.send(List.of(command), List.of(key)))
+                .toList();
         return replies.stream().map(reply -> await(command, reply)).toList();
     }
 
@@ -74,7 +76,10 @@ final class Visit implements AutoCloseable {
         try {
             return reply.get(nanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw new Stop(command + " failed at node " + node.quotedId() + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+            throw new Stop(
+                    command + " failed at node " + node.quotedId() + ": "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
         } catch (TimeoutException e) {
             throw new Stop("node " + node.quotedId() + " did not answer " + command + " in time", e);
         } catch (InterruptedException e) {
@@ -92,7 +97,9 @@ final class Visit implements AutoCloseable {
 
     /** A field of {@code INFO}. */
     String field(String section, String name) {
-        return ask("INFO", section).toString().lines()
+        return ask("INFO", section)
+                .toString()
+                .lines()
                 .filter(each -> each.startsWith(name + ":"))
                 .map(each -> each.substring(name.length() + 1))
                 .findFirst()

@@ -9,11 +9,31 @@ import org.junit.jupiter.api.Test;
 /** The rules of construction of the mover. */
 class ArchitectureTest extends ModuleArchitecture {
     ArchitectureTest() {
-        super(Audit.class, List.of("dev.clockwise.mover"), List.of("dev.clockwise", "dev.clockwise.router..", "dev.clockwise.topology..", "dev.clockwise.wire.resp", "io.netty..", "java.lang..", "java.nio.charset", "java.time", "java.util..", "org.jspecify.annotations", "org.slf4j"));
+        super(
+                Audit.class,
+                List.of("dev.clockwise.mover"),
+                List.of(
+                        "dev.clockwise",
+                        "dev.clockwise.router..",
+                        "dev.clockwise.topology..",
+                        "dev.clockwise.wire.resp",
+                        "io.netty..",
+                        "java.lang..",
+                        "java.nio.charset",
+                        "java.time",
+                        "java.util..",
+                        "org.jspecify.annotations",
+                        "org.slf4j"));
     }
 
     @Test
     void oneClassCallsTheRouter() {
-        noClasses().that().haveNameNotMatching(".*\\.Nodes(\\$.*)?").should().accessClassesThat().resideInAnyPackage("dev.clockwise.router..", "io.netty..").check(classes);
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.Nodes(\\$.*)?")
+                .should()
+                .accessClassesThat()
+                .resideInAnyPackage("dev.clockwise.router..", "io.netty..")
+                .check(classes);
     }
 }

@@ -54,14 +54,17 @@ class AuditTest {
     void twoNodesAtDifferentAddressesCanBeOneServer() throws IOException {
         try (FaultProxy alias = FaultProxy.start(first.port());
                 Audit audit = walk(topology.with(b.withAddress("127.0.0.1:" + alias.port())))) {
-            assertThat(audit.counts()).containsExactly(new Audit.Count(List.of("a", "b"), 2, 0, 0, List.of(), true, null));
+            assertThat(audit.counts())
+                    .containsExactly(new Audit.Count(List.of("a", "b"), 2, 0, 0, List.of(), true, null));
         }
     }
 
     @Test
     void nothingIsRemovedWithCopiesOrAReplicaOrAnUnreadNode() {
         assertThat(remove(topology.withReplicas(2)).stopped()).contains("may be copies");
-        assertThat(remove(topology.with(b.withAddress("127.0.0.1:" + second.port()))).stopped()).contains("\"b\" could not be read");
+        assertThat(remove(topology.with(b.withAddress("127.0.0.1:" + second.port())))
+                        .stopped())
+                .contains("\"b\" could not be read");
         ask("REPLICAOF 127.0.0.1 " + second.port());
         assertThat(remove(topology).stopped()).contains("is a replica");
         assertThat(ask("DBSIZE")).isEqualTo(":2\r\n");
@@ -70,7 +73,10 @@ class AuditTest {
     @Test
     void aFenceThatRisesWhileItAsksStopsIt() {
         try (Audit audit = walk(topology)) {
-            assertThat(audit.removal(() -> true, true).run(() -> ask("SET clockwise:fence 2").startsWith("+")).stopped()).contains("fenced at version 2");
+            assertThat(audit.removal(() -> true, true)
+                            .run(() -> ask("SET clockwise:fence 2").startsWith("+"))
+                            .stopped())
+                    .contains("fenced at version 2");
         }
         assertThat(ask("GET " + stray)).contains("old");
     }
@@ -80,8 +86,13 @@ class AuditTest {
         ask("SET clockwise:fence 20");
         Revision plain = Revision.of(20, topology);
         for (Revision revision : List.of(plain.thenCopying(topology), plain)) {
-            try (Audit audit = Audit.walk(revision, Placement.of(topology), 1000, options -> options.withConnectTimeout(Duration.ofSeconds(30)))) {
-                assertThat(audit.removal(() -> true, true).run(() -> true).removed()).isEqualTo(revision.equals(plain) ? 1 : 0);
+            try (Audit audit = Audit.walk(
+                    revision,
+                    Placement.of(topology),
+                    1000,
+                    options -> options.withConnectTimeout(Duration.ofSeconds(30)))) {
+                assertThat(audit.removal(() -> true, true).run(() -> true).removed())
+                        .isEqualTo(revision.equals(plain) ? 1 : 0);
             }
         }
     }
@@ -89,7 +100,9 @@ class AuditTest {
     @Test
     void aWriteAfterTheLastCheckIsKept() {
         try (Audit audit = walk(topology)) {
-            assertThat(audit.removal(() -> ask("SET " + stray + " new").startsWith("+"), true).run(() -> true)).isEqualTo(new Removal.Outcome(0, 0, null));
+            assertThat(audit.removal(() -> ask("SET " + stray + " new").startsWith("+"), true)
+                            .run(() -> true))
+                    .isEqualTo(new Removal.Outcome(0, 0, null));
         }
         assertThat(ask("GET " + stray)).contains("new");
     }
@@ -98,7 +111,8 @@ class AuditTest {
     void aChangeBetweenBatchesStopsIt() {
         ask("MSET " + String.join(" old ", keysOf(b, 600)) + " old");
         try (Audit audit = walk(topology)) {
-            Removal.Outcome outcome = audit.removal(() -> ask("DBSIZE").equals(":601\r\n"), true).run(() -> true);
+            Removal.Outcome outcome =
+                    audit.removal(() -> ask("DBSIZE").equals(":601\r\n"), true).run(() -> true);
             assertThat(outcome.removed()).isEqualTo(Visit.BATCH);
             assertThat(outcome.stopped()).contains("has changed");
         }
@@ -128,12 +142,21 @@ class AuditTest {
         try (Nodes nodes = Nodes.open(gaining, 1, options -> options)) {
             OldValues.Search plain = new OldValues.Search(nodes, before, after, Set.of(), () -> true);
             assertThat(plain.at(gaining, patience).found()).containsExactly(new OldValues.Holder(a, 1, 2, true));
-            assertThat(new OldValues.Search(nodes, before, after, Set.of("b"), () -> true).at(gaining, patience)).as("a stands in for b").isEqualTo(OldValues.NONE);
-            assertThat(new OldValues.Search(nodes, before.with(b.withAddress(a.address())), after, Set.of(), () -> true).at(gaining, patience)).as("one server").isEqualTo(OldValues.NONE);
+            assertThat(new OldValues.Search(nodes, before, after, Set.of("b"), () -> true).at(gaining, patience))
+                    .as("a stands in for b")
+                    .isEqualTo(OldValues.NONE);
+            assertThat(new OldValues.Search(nodes, before.with(b.withAddress(a.address())), after, Set.of(), () -> true)
+                            .at(gaining, patience))
+                    .as("one server")
+                    .isEqualTo(OldValues.NONE);
             OldValues unchecked = new OldValues(List.of(), List.of("a"));
-            assertThat(new OldValues.Search(nodes, before, after, Set.of(), () -> false).at(gaining, patience)).as("seen after the change").isEqualTo(unchecked);
+            assertThat(new OldValues.Search(nodes, before, after, Set.of(), () -> false).at(gaining, patience))
+                    .as("seen after the change")
+                    .isEqualTo(unchecked);
             showPlate(Nameplate.role(after.topology(), a), 0);
-            assertThat(plain.at(gaining, patience)).as("another router was first").isEqualTo(unchecked);
+            assertThat(plain.at(gaining, patience))
+                    .as("another router was first")
+                    .isEqualTo(unchecked);
         }
     }
 
@@ -142,7 +165,11 @@ class AuditTest {
     }
 
     private static Audit walk(Topology topology) {
-        return Audit.walk(Revision.of(topology), Placement.of(topology), 1000, options -> options.withConnectTimeout(Duration.ofSeconds(30)));
+        return Audit.walk(
+                Revision.of(topology),
+                Placement.of(topology),
+                1000,
+                options -> options.withConnectTimeout(Duration.ofSeconds(30)));
     }
 
     private static Removal.Outcome remove(Topology topology) {
@@ -153,7 +180,11 @@ class AuditTest {
 
     private static List<String> keysOf(Node node, int count) {
         Placement ring = Placement.ring("a", "b");
-        return IntStream.range(0, 10_000).mapToObj(i -> "k" + i).filter(key -> ring.owner(key).id().equals(node.id())).limit(count).toList();
+        return IntStream.range(0, 10_000)
+                .mapToObj(i -> "k" + i)
+                .filter(key -> ring.owner(key).id().equals(node.id()))
+                .limit(count)
+                .toList();
     }
 
     private String ask(String line) {

@@ -1,19 +1,20 @@
 package dev.clockwise.mover;
 
-import java.util.List;
-import java.time.Duration;
-import dev.clockwise.Node;
-import dev.clockwise.Topology;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.clockwise.topology.FixedTopologySource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.FixedTopologySource;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
 
 /** Routers that place keys differently are told in the log. */
 class DisagreementsTest {
@@ -21,17 +22,22 @@ class DisagreementsTest {
 
     @Test
     void anotherTopologyUnderOneEpochIsTold() throws Exception {
-        try (RedisServer server = RedisServer.start(); Talk direct = server.connect()) {
+        try (RedisServer server = RedisServer.start();
+                Talk direct = server.connect()) {
             String address = "127.0.0.1:" + server.port();
-            try (Router one = Router.connect(new FixedTopologySource(Topology.of(Node.of("a").withAddress(address))));
-                    Router two = Router.connect(new FixedTopologySource(Topology.of(Node.of("b").withAddress(address))), FleetOptions.of(NodeOptions.of("two")));
+            try (Router one = Router.connect(
+                            new FixedTopologySource(Topology.of(Node.of("a").withAddress(address))));
+                    Router two = Router.connect(
+                            new FixedTopologySource(Topology.of(Node.of("b").withAddress(address))),
+                            FleetOptions.of(NodeOptions.of("two")));
                     Nameplates first = new Nameplates(one.fleet(), Duration.ZERO);
                     Nameplates second = new Nameplates(two.fleet(), Duration.ZERO, log::add)) {
                 first.start();
                 await().until(() -> direct.ask("CLIENT LIST").contains(",serves:"));
                 second.start();
                 await().until(() -> !log.isEmpty());
-                assertThat(log.get(0)).contains(one.fleet().options().nodes().name(), "another topology under the same version 1");
+                assertThat(log.get(0))
+                        .contains(one.fleet().options().nodes().name(), "another topology under the same version 1");
             }
         }
     }
@@ -39,8 +45,11 @@ class DisagreementsTest {
     @Test
     void anotherEpochIsToldOnceAndOnlyIfItLasts() {
         Disagreements disagreements = new Disagreements("self", log::add);
-        List<Nameplate> plates = List.of(new Nameplate("self", "x", 5, 0), new Nameplate("same", "x", 5, 0),
-                new Nameplate("changes", Nameplate.CHANGING, 5, 0), new Nameplate("late", "y", 4, 0));
+        List<Nameplate> plates = List.of(
+                new Nameplate("self", "x", 5, 0),
+                new Nameplate("same", "x", 5, 0),
+                new Nameplate("changes", Nameplate.CHANGING, 5, 0),
+                new Nameplate("late", "y", 4, 0));
         for (int second = 0; second < 60; second += 10) {
             disagreements.look(Node.of("a"), plates, second);
             assertThat(log).hasSize(second < Disagreements.LONG_SECONDS ? 0 : 1);

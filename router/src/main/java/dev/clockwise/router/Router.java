@@ -1,6 +1,5 @@
 package dev.clockwise.router;
 
-import dev.clockwise.wire.Limits;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
@@ -11,7 +10,7 @@ import dev.clockwise.router.redis.Admission;
 import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
-
+import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
@@ -62,9 +61,9 @@ public final class Router implements AutoCloseable {
         loops = EventLoops.start("clockwise-client", 1);
         try {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
- loop = router.fleet().loops().get(0);
- 
- commands = router.commands(loop, Admission.OPEN);
+            loop = router.fleet().loops().get(0);
+
+            commands = router.commands(loop, Admission.OPEN);
             shared = new ProgramClient(loop, commands, Limits.DEFAULT);
         } catch (RuntimeException e) {
             loops.close();

@@ -23,7 +23,11 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise.router.node",
                         "dev.clockwise.router.fleet",
-                        "dev.clockwise.router.client","dev.clockwise.router.protocol","dev.clockwise.router.route","dev.clockwise.router.channels","dev.clockwise.router.redis",
+                        "dev.clockwise.router.client",
+                        "dev.clockwise.router.protocol",
+                        "dev.clockwise.router.route",
+                        "dev.clockwise.router.channels",
+                        "dev.clockwise.router.redis",
                         "dev.clockwise.router"),
                 List.of(
                         "dev.clockwise",
@@ -44,27 +48,48 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.util",
                         "java.util.concurrent..",
                         "java.util.function",
-                        "java.util.random", "java.util.regex",
+                        "java.util.random",
+                        "java.util.regex",
                         "java.util.stream",
                         "javax.net.ssl",
                         "org.jspecify.annotations",
                         "org.slf4j"));
     }
 
-@Test
-void nodesFleetAndClientsKnowNoProtocol() {
-noClasses().that(resideInAnyPackage("..router.node", "..router.fleet", "..router.client")).should()
-.dependOnClassesThat(resideInAnyPackage("..wire.resp", "..wire.command").and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind.class))).and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind[].class)))).check(classes);
-}
+    @Test
+    void nodesFleetAndClientsKnowNoProtocol() {
+        noClasses()
+                .that(resideInAnyPackage("..router.node", "..router.fleet", "..router.client"))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("..wire.resp", "..wire.command")
+                        .and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind.class)))
+                        .and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind[].class))))
+                .check(classes);
+    }
 
-@Test
-void onlyRouteGivesAKeyItsNode() {
-noClasses().that().resideOutsideOfPackage("..router.route").should().accessTargetWhere(DescribedPredicate.describe("an owner is asked for",
-access -> access.getTargetOwner().isEquivalentTo(Placement.class) && access.getName().startsWith("owner"))).check(classes);
-}
+    @Test
+    void onlyRouteGivesAKeyItsNode() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..router.route")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "an owner is asked for",
+                        access -> access.getTargetOwner().isEquivalentTo(Placement.class)
+                                && access.getName().startsWith("owner")))
+                .check(classes);
+    }
 
-@Test
-void timeChanceAndConnectionsComeThroughTheEnvironment() {
-noClasses().that().doNotBelongToAnyOf(EventLoops.class).should().callMethod(System.class, "nanoTime").orShould().dependOnClassesThat().belongToAnyOf(ThreadLocalRandom.class, Bootstrap.class).check(classes);
-}
+    @Test
+    void timeChanceAndConnectionsComeThroughTheEnvironment() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(EventLoops.class)
+                .should()
+                .callMethod(System.class, "nanoTime")
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(ThreadLocalRandom.class, Bootstrap.class)
+                .check(classes);
+    }
 }

@@ -54,18 +54,27 @@ import org.junit.jupiter.api.io.TempDir;
 /** The whole router runs in the test's thread, on a clock and a network of the test's own. */
 class VirtualClockTest implements Environment {
     private final MockTicker clock = Ticker.newMockTicker();
-    private final ManualIoEventLoop loop = new ManualIoEventLoop(null, Thread.currentThread(), LocalIoHandler.newFactory(), clock);
+    private final ManualIoEventLoop loop =
+            new ManualIoEventLoop(null, Thread.currentThread(), LocalIoHandler.newFactory(), clock);
     private final RandomGenerator random = new SplittableRandom(1);
 
     @Override
-    public List<EventLoop> loops() { return List.of(loop); }
+    public List<EventLoop> loops() {
+        return List.of(loop);
+    }
 
     @Override
-    public RandomGenerator random() { return random; }
+    public RandomGenerator random() {
+        return random;
+    }
 
     @Override
     public ChannelFuture connect(EventLoop in, NodeAddress address, Duration timeout, ChannelHandler handler) {
-        return new Bootstrap().group(in).channel(LocalChannel.class).handler(handler).connect(new LocalAddress(address.host()));
+        return new Bootstrap()
+                .group(in)
+                .channel(LocalChannel.class)
+                .handler(handler)
+                .connect(new LocalAddress(address.host()));
     }
 
     private void pass(int minutes) {
@@ -94,16 +103,26 @@ class VirtualClockTest implements Environment {
 
     @Test
     void aTimeoutOfAnHourEndsWhenTheTestSaysSo(@TempDir Path folder) throws IOException {
-        Channel node = new ServerBootstrap().group(loop).channel(LocalServerChannel.class).childHandler(new EmptyNode()).bind(new LocalAddress("a")).channel();
+        Channel node = new ServerBootstrap()
+                .group(loop)
+                .channel(LocalServerChannel.class)
+                .childHandler(new EmptyNode())
+                .bind(new LocalAddress("a"))
+                .channel();
         pass(0);
-        Path file = Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))), DocumentFormat.YAML));
-        FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofHours(1))).withChecks(new Checks(null, 3, 3));
+        Path file = Files.writeString(
+                folder.resolve("topology.yaml"),
+                TopologyDocument.write(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))), DocumentFormat.YAML));
+        FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofHours(1)))
+                .withChecks(new Checks(null, 3, 3));
         try (TopologySource source = TopologySource.open(file);
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
             FleetLoop nodes = router.fleet().loops().get(0);
-            Connection client = new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN), Limits.DEFAULT));
+            Connection client =
+                    new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN), Limits.DEFAULT));
             CompletableFuture<Value> answered = client.send("GET", "user:42");
-            CompletableFuture<String> lost = client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));
+            CompletableFuture<String> lost =
+                    client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));
             pass(0);
             assertThat(answered).isCompletedWithValue(new Value.Nothing());
             pass(59);

@@ -1,16 +1,16 @@
 package dev.clockwise.server;
 
-import dev.clockwise.router.node.Descriptors;
-import dev.clockwise.server.front.ClientFilter;
 import dev.clockwise.mover.Nameplates;
 import dev.clockwise.mover.OldValueWatch;
 import dev.clockwise.mover.OldValues;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
+import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.redis.RedisClient;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.front.ClientAcceptor;
+import dev.clockwise.server.front.ClientFilter;
 import dev.clockwise.server.front.Refusals;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.topology.TopologySource;
@@ -50,8 +50,7 @@ public final class RedisListener implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
 
-    private RedisListener(
-            Threads threads, boolean ownsThreads, RedisRouter router, RedisListenerOptions options)
+    private RedisListener(Threads threads, boolean ownsThreads, RedisRouter router, RedisListenerOptions options)
             throws IOException {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
@@ -60,11 +59,12 @@ public final class RedisListener implements AutoCloseable {
         this.router = router;
         cluster = options.cluster();
         mostClients = options.front().limits().clients();
-        acceptor = new ClientAcceptor(
-                router, options.front(), threads.background().passwords());
+        acceptor =
+                new ClientAcceptor(router, options.front(), threads.background().passwords());
         Descriptors descriptors = threads.loops().descriptors();
         int loops = router.fleet().loops().size();
-        descriptors.keep(() -> OpenFiles.forNodes(router.fleet().table().topology().nodes().size(), loops));
+        descriptors.keep(() ->
+                OpenFiles.forNodes(router.fleet().table().topology().nodes().size(), loops));
         ServerBootstrap bootstrap = new ServerBootstrap();
         threads.loops().keepAlive(bootstrap);
         ChannelFuture bound = bootstrap
@@ -114,7 +114,8 @@ public final class RedisListener implements AutoCloseable {
             Threads threads, boolean owns, TopologySource source, RedisListenerOptions options) throws IOException {
         RedisRouter router = new RedisRouter(source, threads.loops(), options.fleet(), options.standInLife());
         try {
-            FleetLog.warnOfSlips("cluster " + options.cluster(), source.current().topology());
+            FleetLog.warnOfSlips(
+                    "cluster " + options.cluster(), source.current().topology());
             return new RedisListener(threads, owns, router, options);
         } catch (IOException | RuntimeException e) {
             router.close();
@@ -138,10 +139,13 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /** The router behind it. */
-    public RedisRouter router() { return router; }
+    public RedisRouter router() {
+        return router;
+    }
 
-/** Its nodes. */
-public Fleet fleet() { return router.fleet();
+    /** Its nodes. */
+    public Fleet fleet() {
+        return router.fleet();
     }
 
     /** From now on each node shows what is served there, so that an audit may remove stray keys. Call it once. */

@@ -13,11 +13,15 @@ public final class RouterSources {
     /** Describes the source of that name. Only documents that a router can serve get into the copy. */
     public static StoreSource.Builder builder(String name) {
         StoreSource.Builder builder = StoreSource.builder(Stores.open(name));
-        return Stores.isFile(name) ? builder : builder.localCopyIn(stateFolder()).check(Fleet::requireServable);
+        return Stores.isFile(name)
+                ? builder
+                : builder.localCopyIn(stateFolder()).check(Fleet::requireServable);
     }
 
     private static Path stateFolder() {
         String chosen = System.getenv().getOrDefault("CLOCKWISE_STATE", "");
-        return chosen.isEmpty() ? Path.of(System.getProperty("user.home"), ".local", "state", "clockwise") : Path.of(chosen);
+        return chosen.isEmpty()
+                ? Path.of(System.getProperty("user.home"), ".local", "state", "clockwise")
+                : Path.of(chosen);
     }
 }

@@ -1,7 +1,7 @@
 package dev.clockwise.server;
 
-import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.node.Memory;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,8 @@ record Threads(EventLoops loops, Background background) implements AutoCloseable
 
     /** So many event loops, and what they need. */
     static Threads start(int loops) {
-        return new Threads(EventLoops.start("clockwise", loops, OpenFiles.left(loops), Memory.PROCESS), new Background());
+        return new Threads(
+                EventLoops.start("clockwise", loops, OpenFiles.left(loops), Memory.PROCESS), new Background());
     }
 
     /** Waits until something is so, or so long. */

@@ -4,6 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Store;
@@ -16,8 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.clockwise.topology.StoreSource;
-import dev.clockwise.topology.Stores;
 
 /** What bench/agreement measures beside {@link ManyRoutersTest}. The build does not run it. */
 class AgreementMeasures {
@@ -46,14 +46,18 @@ class AgreementMeasures {
             try (TopologySource writer = TopologySource.open(name)) {
                 for (int i = -warmUp; i < changes; i++) {
                     long begin = System.nanoTime();
-                    long version = routers.change(writer, "measure").orElseThrow().version();
+                    long version =
+                            routers.change(writer, "measure").orElseThrow().version();
                     routers.awaitAll(version);
                     millis[Math.max(0, i)] = TimeUnit.NANOSECONDS.toMillis(routers.arrival(version) - begin);
                 }
             }
             Arrays.sort(millis);
-            ManyRouters.print(store, "a change reaches the last of 20 routers",
-                    "median " + millis[changes / 2] + " ms, slowest of " + changes + ": " + millis[changes - 1] + " ms");
+            ManyRouters.print(
+                    store,
+                    "a change reaches the last of 20 routers",
+                    "median " + millis[changes / 2] + " ms, slowest of " + changes + ": " + millis[changes - 1]
+                            + " ms");
         }
     }
 
@@ -67,9 +71,11 @@ class AgreementMeasures {
             int steps = (fits + fails) / 2;
             try (Store store = Stores.open(prefix + steps)) {
                 List<Node> nodes = IntStream.range(0, steps * STEP)
-                        .mapToObj(i -> Node.of("cache-" + i).withAddress("redis://cache-" + i + ".redis.production.svc.cluster.local:6379"))
+                        .mapToObj(i -> Node.of("cache-" + i)
+                                .withAddress("redis://cache-" + i + ".redis.production.svc.cluster.local:6379"))
                         .toList();
-                StoreSource.create(store, Revision.of(Topology.of(RingRule.NATIVE.withPoints(1), nodes)), "measure", false);
+                StoreSource.create(
+                        store, Revision.of(Topology.of(RingRule.NATIVE.withPoints(1), nodes)), "measure", false);
                 bytes = store.read().orElseThrow().bytes().length;
                 fits = steps;
             } catch (IllegalArgumentException e) {
@@ -77,6 +83,7 @@ class AgreementMeasures {
                 limit = String.valueOf(e.getMessage()).replace(prefix + steps + ": ", "");
             }
         }
-        ManyRouters.print(kind, "the largest document", bytes + " bytes, " + fits * STEP + " nodes; beyond that: " + limit);
+        ManyRouters.print(
+                kind, "the largest document", bytes + " bytes, " + fits * STEP + " nodes; beyond that: " + limit);
     }
 }

@@ -54,7 +54,8 @@ class BackPressureTest {
     private static int waiting(TestFleet fleet) throws Exception {
         int waiting = 0;
         for (FleetLoop loop : fleet.listener().fleet().loops()) {
-            List<ConnectionStatus> standings = loop.loop().submit(loop::connectionStatuses).get();
+            List<ConnectionStatus> standings =
+                    loop.loop().submit(loop::connectionStatuses).get();
             waiting += standings.stream().mapToInt(ConnectionStatus::waiting).sum();
         }
         return waiting;

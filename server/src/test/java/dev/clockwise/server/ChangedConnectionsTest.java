@@ -48,7 +48,14 @@ class ChangedConnectionsTest extends OnTwoServers {
         NodeOptions usual = options.nodes();
         Duration hour = Duration.ofHours(1);
         NodeOptions nodes = new NodeOptions(
-                usual.name(), usual.replyTimeout(), usual.replyTimeout(), hour, hour, usual.waiting(), usual.limits(), null);
+                usual.name(),
+                usual.replyTimeout(),
+                usual.replyTimeout(),
+                hour,
+                hour,
+                usual.waiting(),
+                usual.limits(),
+                null);
         return new FleetOptions(nodes, options.policy(), NO_CHECKS, options.events());
     }
 
@@ -73,21 +80,28 @@ class ChangedConnectionsTest extends OnTwoServers {
         route(firstPort);
         FleetLoop loop = fleet.listener().fleet().loops().get(0);
         Node node = fleet.topology().nodes().get(0);
-        CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop).thenComposeAsync(unused -> {
-            NodeConnection one = loop.exclusive(node, RedisProtocol.RESP2);
-            NodeConnection two = loop.exclusive(node, RedisProtocol.RESP2);
-            return Ask.send(one, "BLPOP", "list", "0")
-                    .applyToEither(Ask.send(two, "BLPOP", "list", "0"), element -> element)
-                    .thenCompose(element -> {
-                        (one.pending() > 0 ? one : two).abort();
-                        return Stages.all(IntStream.range(0, 20)
-                                .mapToObj(i -> Ask.send(loop.exclusive(node, RedisProtocol.RESP2), "PING"))
-                                .toList());
-                    });
-        }, loop.loop());
+        CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop)
+                .thenComposeAsync(
+                        unused -> {
+                            NodeConnection one = loop.exclusive(node, RedisProtocol.RESP2);
+                            NodeConnection two = loop.exclusive(node, RedisProtocol.RESP2);
+                            return Ask.send(one, "BLPOP", "list", "0")
+                                    .applyToEither(Ask.send(two, "BLPOP", "list", "0"), element -> element)
+                                    .thenCompose(element -> {
+                                        (one.pending() > 0 ? one : two).abort();
+                                        return Stages.all(IntStream.range(0, 20)
+                                                .mapToObj(i ->
+                                                        Ask.send(loop.exclusive(node, RedisProtocol.RESP2), "PING"))
+                                                .toList());
+                                    });
+                        },
+                        loop.loop());
         awaitBlocked(first, 2);
         // The loop stands still meanwhile, so it finds both replies at once.
-        assertThat(loop.loop().submit(() -> first.ask("RPUSH list 1 2") + first.ask("PING")).get()).startsWith(":2");
+        assertThat(loop.loop()
+                        .submit(() -> first.ask("RPUSH list 1 2") + first.ask("PING"))
+                        .get())
+                .startsWith(":2");
         assertThat(pongs).succeedsWithin(Duration.ofSeconds(30));
     }
 }

@@ -344,8 +344,7 @@ enum Family {
         for (String word : forms.get(random.nextInt(forms.size())).split(" ", -1)) {
             words.add(drawn(word, random));
         }
-        if (random.nextInt(40) == 0
-                && words.size() > 1) {
+        if (random.nextInt(40) == 0 && words.size() > 1) {
             words.remove(words.size() - 1);
         } else if (random.nextInt(40) == 0) {
             words.add(Integer.toString(random.nextInt(3)));

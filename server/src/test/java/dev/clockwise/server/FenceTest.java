@@ -1,27 +1,29 @@
 package dev.clockwise.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.Node;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.io.IOException;
 import dev.clockwise.Topology;
+import dev.clockwise.router.Router;
 import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.file.FileStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.Files;
-import dev.clockwise.router.Router;
-import dev.clockwise.topology.file.FileStore;
-import dev.clockwise.topology.StoreSource;
-import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.document.DocumentFormat;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+
 /** A fence keeps out a router that missed a change, and no other. */
 @Tag("every-redis")
 class FenceTest {
@@ -46,23 +48,28 @@ class FenceTest {
     }
 
     private Path write(Topology topology) throws IOException {
-        return Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(topology, DocumentFormat.YAML));
+        return Files.writeString(
+                folder.resolve("topology.yaml"), TopologyDocument.write(topology, DocumentFormat.YAML));
     }
 
     /** A source at epoch 3 that does not notice changes by itself. */
     private StoreSource source() throws IOException {
-        return StoreSource.builder(new FileStore(write(3), Duration.ofDays(1), null)).open();
+        return StoreSource.builder(new FileStore(write(3), Duration.ofDays(1), null))
+                .open();
     }
 
     private static String set(Router router) {
-        return router.set("k", "1").handle((done, problem) -> problem == null ? OK : problem.toString()).join();
+        return router.set("k", "1")
+                .handle((done, problem) -> problem == null ? OK : problem.toString())
+                .join();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"SET KEY 999", "SET KEY word", "SET KEY -1", "SET KEY 99999999999999999999", "RPUSH KEY 7"})
     void aFalseFenceIsCorrected(String command) throws Exception {
         direct.ask(command.replace("KEY", Fence.KEY));
-        try (StoreSource source = source(); Router router = Router.connect(source)) {
+        try (StoreSource source = source();
+                Router router = Router.connect(source)) {
             assertThat(set(router)).isEqualTo(OK);
             assertThat(direct.ask("GET " + Fence.KEY)).isEqualTo("$1\r\n3\r\n");
         }
@@ -73,9 +80,11 @@ class FenceTest {
     void aRouterThatMissedAChangeStaysOutUntilItHasCaughtUp(String fence) throws Exception {
         direct.ask("SET " + Fence.KEY + " " + fence);
         try (StoreSource source = source()) {
-            write(Topology.of(Node.of("a").withAddress("http://127.0.0.1:1")).withEpoch(7)); // the router cannot follow this
+            write(Topology.of(Node.of("a").withAddress("http://127.0.0.1:1"))
+                    .withEpoch(7)); // the router cannot follow this
             try (Router router = Router.connect(source)) {
-                assertThat(set(router)).contains("NODEDOWN", "it is fenced at version 7, and this router knows version 3 only");
+                assertThat(set(router))
+                        .contains("NODEDOWN", "it is fenced at version 7, and this router knows version 3 only");
                 assertThat(direct.ask("GET " + Fence.KEY)).isEqualTo("$1\r\n7\r\n");
                 write(8);
                 await().untilAsserted(() -> assertThat(set(router)).isEqualTo(OK));
@@ -100,7 +109,8 @@ class FenceTest {
         direct.ask("SET " + Fence.KEY + " 9");
         Path mounted = Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
         Path file = Files.move(write(3), mounted.resolve("topology.yaml"));
-        try (StoreSource source = StoreSource.builder(new FileStore(file)).open(); Router router = Router.connect(source)) {
+        try (StoreSource source = StoreSource.builder(new FileStore(file)).open();
+                Router router = Router.connect(source)) {
             assertThat(set(router)).contains("it is fenced at version 9");
         }
     }

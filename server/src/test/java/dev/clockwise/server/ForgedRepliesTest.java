@@ -84,7 +84,8 @@ class ForgedRepliesTest extends OnTwoServers {
         closedLater(new Talk(firstPort)).send("EVAL", "while true do end", "0");
         eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
         pipeline(client, "EVAL return(7) 1 k", "GET k");
-        assertThat(List.of(reply(client), reply(client))).allSatisfy(reply -> assertThat(reply).startsWith("-BUSY"));
+        assertThat(List.of(reply(client), reply(client)))
+                .allSatisfy(reply -> assertThat(reply).startsWith("-BUSY"));
         assertThat(client.ask("SCRIPT KILL")).isEqualTo(OK);
         eventually(() -> assertThat(client.ask("GET k")).isEqualTo(VALUE));
     }

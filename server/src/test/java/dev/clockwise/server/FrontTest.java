@@ -3,8 +3,8 @@ package dev.clockwise.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.front.Refusal;
+import dev.clockwise.testkit.Talk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -84,17 +84,7 @@ class GatheringTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "+OK",
-                ":5",
-                "$3|foo",
-                "$-1",
-                "*0",
-                "*-1",
-                "*1|$3|foo",
-                "*2|*1|:1|$1|x",
-                "*1001|",
-                "%1|$1|x|$1|y"
+            strings = {"+OK", ":5", "$3|foo", "$-1", "*0", "*-1", "*1|$3|foo", "*2|*1|:1|$1|x", "*1001|", "%1|$1|x|$1|y"
             })
     void valuesOfOtherNodesStandInOrderBesideANodeThatSaysSomethingElse(String reply) throws Exception {
         String bytes = reply.replace("|", "\r\n") + (reply.endsWith("|") ? ":1\r\n".repeat(1001) : "\r\n");

@@ -8,12 +8,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.CommandException;
 import dev.clockwise.router.Connection;
 import dev.clockwise.router.Router;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;

@@ -1,20 +1,22 @@
 package dev.clockwise.server;
 
-import java.util.List;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import dev.clockwise.testkit.FaultProxy;
-import dev.clockwise.testkit.Fault;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+
 /** Scripts, functions and the order of messages outlast a change of nodes. */
 @Tag("every-redis")
 class JoiningTest {
@@ -35,10 +37,12 @@ class JoiningTest {
                 FaultProxy network = FaultProxy.start(joining.port());
                 Talk direct = joining.connect();
                 Talk client = fleet.talk()) {
-            String flushed = client.ask("SCRIPT LOAD return(1)").lines().toList().get(1);
+            String flushed =
+                    client.ask("SCRIPT LOAD return(1)").lines().toList().get(1);
             assertThat(client.ask("SCRIPT FLUSH")).isEqualTo(OK);
             String kept = client.ask("SCRIPT LOAD return(2)").lines().toList().get(1);
-            client.send("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
+            client.send(
+                    "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
             boolean hasFunctions = !read(client).contains("unknown command");
             network.become(downAtFirst ? Fault.REFUSING : Fault.NONE);
             fleet.change(fleet.topology().plus(TestFleet.node('b', network.port())));

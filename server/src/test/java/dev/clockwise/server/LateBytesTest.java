@@ -1,26 +1,28 @@
 package dev.clockwise.server;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import dev.clockwise.testkit.FaultProxy;
-import dev.clockwise.testkit.Fault;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.net.Socket;
-import java.net.InetAddress;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+
 /** A write with an unknown outcome never undoes a later write. */
 @Tag("every-redis")
 class LateBytesTest {
@@ -130,7 +132,8 @@ class LateBytesTest {
     }
 
     private void forbidKill() throws IOException {
-        assertThat(direct.ask("ACL SETUSER default -client +client|info +client|setname +client|list +client|tracking")).isEqualTo(OK);
+        assertThat(direct.ask("ACL SETUSER default -client +client|info +client|setname +client|list +client|tracking"))
+                .isEqualTo(OK);
     }
 
     @Test

@@ -77,7 +77,8 @@ class LimitsTest {
         public static void main(String[] arguments) throws IOException {
             try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                     Router router = Router.connect(source)) {
-                List<byte[]> keys = IntStream.range(0, 136).mapToObj(i -> bytes("k" + i)).toList();
+                List<byte[]> keys =
+                        IntStream.range(0, 136).mapToObj(i -> bytes("k" + i)).toList();
                 keys.forEach(key -> router.set(key, new byte[MEBIBYTE / 4]).join());
                 System.out.println(router.getAll(keys).join().size());
                 System.out.println(router.send("STRLEN", "k0").join());
@@ -161,8 +162,8 @@ class LimitsTest {
         try (RedisServer other = RedisServer.start()) {
             Path two = Files.writeString(
                     folder.resolve("two.yaml"),
-                    Files.readString(folder.resolve("topology.yaml"))
-                            + "  - { id: b, address: \"redis://127.0.0.1:" + other.port() + "\" }\n");
+                    Files.readString(folder.resolve("topology.yaml")) + "  - { id: b, address: \"redis://127.0.0.1:"
+                            + other.port() + "\" }\n");
             Process program = java(ReadingProgram.class, "-Xmx128m", two.toString());
             assertThat(line(program)).isEqualTo("136");
             assertThat(line(program)).isEqualTo("" + MEBIBYTE / 4);

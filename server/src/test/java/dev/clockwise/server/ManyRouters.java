@@ -1,12 +1,19 @@
 package dev.clockwise.server;
 
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.VersionConflictException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Store;
 import java.io.IOException;
@@ -15,23 +22,17 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import org.awaitility.core.ConditionFactory;
-import dev.clockwise.topology.StoreSource;
-import dev.clockwise.topology.Stores;
-import dev.clockwise.topology.VersionConflictException;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.NavigableMap;
 
 /** Twenty routers in front of two Redis servers. Each has its own connection to the store. */
 final class ManyRouters implements AutoCloseable {
@@ -54,8 +55,11 @@ final class ManyRouters implements AutoCloseable {
 
         Router(String name) throws IOException {
             source = TopologySource.open(name);
-            FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofSeconds(10))).plus(this);
-            listener = RedisListener.start(source, new RedisListenerOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, options));
+            FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofSeconds(10)))
+                    .plus(this);
+            listener = RedisListener.start(
+                    source,
+                    new RedisListenerOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, options));
             client = new Talk(listener.address().getPort());
         }
 
@@ -106,14 +110,18 @@ final class ManyRouters implements AutoCloseable {
 
     /** Each version moves keys. */
     private Topology topology(long version) {
-        return Topology.of(TestFleet.node('a', nodes.get(0).port()), TestFleet.node('b', nodes.get(1).port()).withWeight(1 + (int) (version % 3)));
+        return Topology.of(
+                TestFleet.node('a', nodes.get(0).port()),
+                TestFleet.node('b', nodes.get(1).port()).withWeight(1 + (int) (version % 3)));
     }
 
     /** Proposes the next version. Empty if another writer was first. */
     Optional<Revision> change(TopologySource writer, String command) {
         Revision now = writer.current();
         try {
-            return Optional.of(writer.propose(now.version(), now.then(topology(now.version() + 1)), command).toCompletableFuture().join());
+            return Optional.of(writer.propose(now.version(), now.then(topology(now.version() + 1)), command)
+                    .toCompletableFuture()
+                    .join());
         } catch (CompletionException e) {
             if (e.getCause() instanceof VersionConflictException) {
                 return Optional.empty();
@@ -129,13 +137,17 @@ final class ManyRouters implements AutoCloseable {
 
     /** Waits until so many routers say that their store is away, and the others serve a version. */
     void awaitAway(int count, long version) {
-        patiently().until(() -> routers.stream().filter(Router::missesStore).count() == count
-                && routers.stream().allMatch(router -> router.missesStore() || router.serves(version)));
+        patiently()
+                .until(() -> routers.stream().filter(Router::missesStore).count() == count
+                        && routers.stream().allMatch(router -> router.missesStore() || router.serves(version)));
     }
 
     /** When the last router began to serve a version, by {@link System#nanoTime}. */
     long arrival(long version) {
-        return routers.stream().mapToLong(router -> requireNonNull(router.served.get(version))).max().orElseThrow();
+        return routers.stream()
+                .mapToLong(router -> requireNonNull(router.served.get(version)))
+                .max()
+                .orElseThrow();
     }
 
     /** All clients are being served, none has had an error, and no router went back. */

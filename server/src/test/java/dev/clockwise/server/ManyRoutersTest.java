@@ -1,8 +1,11 @@
 package dev.clockwise.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.StoreException;
@@ -24,10 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.clockwise.topology.HistoryEntry;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Twenty routers with clients follow a store of three members. Times are printed, and not asserted. */
 @Tag("long")
@@ -99,7 +100,8 @@ class ManyRoutersTest {
         routers.assertNothingWentWrong();
         assertThat(conflicts).isPositive();
         try (TopologySource reader = TopologySource.open(name)) {
-            assertThat(reader.history(2, 201).stream().collect(Collectors.toMap(HistoryEntry::command, HistoryEntry::revision)))
+            assertThat(reader.history(2, 201).stream()
+                            .collect(Collectors.toMap(HistoryEntry::command, HistoryEntry::revision)))
                     .hasSize(200)
                     .isEqualTo(accepted);
         }
@@ -154,7 +156,8 @@ class ManyRoutersTest {
     private void recover(LongSupplier version, String cause) {
         long begin = System.nanoTime();
         routers.awaitAll(version.getAsLong());
-        ManyRouters.print(scheme, cause, "right after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
+        ManyRouters.print(
+                scheme, cause, "right after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
         routers.assertNothingWentWrong();
     }
 

@@ -46,7 +46,8 @@ class MovedBlockingTest extends OnTwoServers {
         for (Wait wait : WAITS) {
             if (wait.command().startsWith("XREADGROUP")) {
                 for (Talk server : List.of(first, second)) {
-                    assertThat(server.ask("XGROUP CREATE " + key(wait) + " block $ MKSTREAM")).isEqualTo(OK);
+                    assertThat(server.ask("XGROUP CREATE " + key(wait) + " block $ MKSTREAM"))
+                            .isEqualTo(OK);
                 }
             }
             if (serversKnow(wait.command())) {
@@ -94,7 +95,8 @@ class MovedBlockingTest extends OnTwoServers {
     }
 
     private static double timeIn(String seen, String command) {
-        Matcher time = Pattern.compile(Pattern.quote(command).replace("?", "\\E([0-9.]+)\\Q")).matcher(seen);
+        Matcher time = Pattern.compile(Pattern.quote(command).replace("?", "\\E([0-9.]+)\\Q"))
+                .matcher(seen);
         assertThat(time.find()).as("%s in %s", command, seen).isTrue();
         return Double.parseDouble(time.group(1));
     }

@@ -171,10 +171,6 @@ class NodesTest {
         }
     }
 
-
-
-
-
     @Test
     void aNameIsResolved() throws Exception {
         try (RedisServer one = RedisServer.start();

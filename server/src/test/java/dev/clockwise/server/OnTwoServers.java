@@ -101,11 +101,13 @@ abstract class OnTwoServers {
     /** Moves the keys of b to the second server. Before, a must be the only node. */
     final void apply(Change change) throws Exception {
         Topology now = fleet.topology();
-        fleet.change(switch (change) {
-            case NODE_JOINS -> now.plus(TestFleet.node('b', secondPort));
-            case NODE_LEAVES -> now.plus(TestFleet.node('b', secondPort)).minus("a");
-            case NEW_ADDRESS -> now.with(TestFleet.node('a', secondPort));
-        });
+        fleet.change(
+                switch (change) {
+                    case NODE_JOINS -> now.plus(TestFleet.node('b', secondPort));
+                    case NODE_LEAVES ->
+                        now.plus(TestFleet.node('b', secondPort)).minus("a");
+                    case NEW_ADDRESS -> now.with(TestFleet.node('a', secondPort));
+                });
     }
 
     final void returnTo(Topology earlier) throws Exception {
@@ -114,7 +116,9 @@ abstract class OnTwoServers {
 
     /** Whether the servers have this command. Redis 6.2 lacks some. */
     final boolean serversKnow(String command) throws IOException {
-        return !value(second, "COMMAND INFO " + command.split(" ", 2)[0]).toString().equals("[nil]");
+        return !value(second, "COMMAND INFO " + command.split(" ", 2)[0])
+                .toString()
+                .equals("[nil]");
     }
 
     static void send(Talk talk, String line) throws IOException {
@@ -136,7 +140,9 @@ abstract class OnTwoServers {
     }
 
     static void awaitBlocked(Talk server, int clients) {
-        eventually(() -> assertThat(count(server, "blocked_clients")).as("blocked clients").isEqualTo(clients));
+        eventually(() -> assertThat(count(server, "blocked_clients"))
+                .as("blocked clients")
+                .isEqualTo(clients));
     }
 
     static void eventually(ThrowingRunnable assertion) {

@@ -42,9 +42,19 @@ class PipelineOrderTest {
     void aHalfClosedClientGetsWhatRedisGives() throws Exception {
         try (RedisServer alone = RedisServer.start();
                 TestFleet fleet = TestFleet.ofServers(folder, 2)) {
-            for (String commands : List.of("INCR n;".repeat(1000), "", "MULTI;INCR n;EXEC;MGET n a b c;", "MULTI;INCR n;", "GET n;INCR n",
-                    "RPUSH q a;BLPOP q 0;INCR n;", "INCR n;BLPOP q 0;INCR n;", "RPUSH q b;LLEN q;GET n;", "SUBSCRIBE news;")) {
-                assertThat(sendAndEnd(fleet.port(), commands)).as("%.40s", commands).isEqualTo(sendAndEnd(alone.port(), commands));
+            for (String commands : List.of(
+                    "INCR n;".repeat(1000),
+                    "",
+                    "MULTI;INCR n;EXEC;MGET n a b c;",
+                    "MULTI;INCR n;",
+                    "GET n;INCR n",
+                    "RPUSH q a;BLPOP q 0;INCR n;",
+                    "INCR n;BLPOP q 0;INCR n;",
+                    "RPUSH q b;LLEN q;GET n;",
+                    "SUBSCRIBE news;")) {
+                assertThat(sendAndEnd(fleet.port(), commands))
+                        .as("%.40s", commands)
+                        .isEqualTo(sendAndEnd(alone.port(), commands));
             }
         }
     }
@@ -75,7 +85,8 @@ class PipelineOrderTest {
             assertThat(client.ask("RPUSH q a")).isEqualTo(":1\r\n");
             line.become(Fault.MUTE);
             client.send(lines(read + ";DEL q;LLEN q;"));
-            await().untilAsserted(() -> assertThat(direct.ask("INFO commandstats")).contains("cmdstat_llen"));
+            await().untilAsserted(
+                            () -> assertThat(direct.ask("INFO commandstats")).contains("cmdstat_llen"));
             server.signal("STOP");
             line.become(Fault.NONE);
             line.resetAll();
@@ -83,29 +94,40 @@ class PipelineOrderTest {
 
             assertThat(client.read()).asString(StandardCharsets.US_ASCII).startsWith("-OUTCOMEUNKNOWN");
             assertThat(client.read()).asString(StandardCharsets.US_ASCII).startsWith("-OUTCOMEUNKNOWN");
-            assertThat(client.readNumber()).as("nothing came after this read, so it is sent again").isZero();
+            assertThat(client.readNumber())
+                    .as("nothing came after this read, so it is sent again")
+                    .isZero();
         }
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
-void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
-try (RedisServer server = RedisServer.start();
- TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(1));
- Talk client = fleet.talk()) {
- assertThat(client.ask(command)).isEqualTo("*-1\r\n");
- server.signal("STOP");
- try { assertThat(client.ask(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*"); } finally { server.signal("CONT"); }
-}}
+    @ParameterizedTest
+    @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
+    void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
+        try (RedisServer server = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(1));
+                Talk client = fleet.talk()) {
+            assertThat(client.ask(command)).isEqualTo("*-1\r\n");
+            server.signal("STOP");
+            try {
+                assertThat(client.ask(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*");
+            } finally {
+                server.signal("CONT");
+            }
+        }
+    }
 
-@Test
-void aClientThatLeftBeforeItsCommandBlockedDoesNotWaitForElements() throws Exception {
-try (RedisServer server = RedisServer.start();
- TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
- Talk direct = server.connect()) {
-try (Talk worker = fleet.talk()) { worker.send("BLPOP", "q", "0"); }
-await().untilAsserted(() -> assertThat(direct.ask("INFO all")).contains("cmdstat_blpop:", "\nblocked_clients:0"));
-assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
-assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
-}}
+    @Test
+    void aClientThatLeftBeforeItsCommandBlockedDoesNotWaitForElements() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
+                Talk direct = server.connect()) {
+            try (Talk worker = fleet.talk()) {
+                worker.send("BLPOP", "q", "0");
+            }
+            await().untilAsserted(
+                            () -> assertThat(direct.ask("INFO all")).contains("cmdstat_blpop:", "\nblocked_clients:0"));
+            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+        }
+    }
 }

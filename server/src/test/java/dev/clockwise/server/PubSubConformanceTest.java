@@ -2,9 +2,9 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.Property;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,8 @@ class PubSubConformanceTest {
     private static final int COMMANDS = 60;
 
     /** Redis 6.2 has no sharded channels, and 7.0 reworded the errors that the router gives to the other lines. */
-    private static final Pattern SINCE_7 = Pattern.compile("SSUBSCRIBE|SUNSUBSCRIBE|spublish|CLIENT ID x|NONE x|GET none|EXISTS none");
+    private static final Pattern SINCE_7 =
+            Pattern.compile("SSUBSCRIBE|SUNSUBSCRIBE|spublish|CLIENT ID x|NONE x|GET none|EXISTS none");
 
     private final List<RedisServer> nodes = new ArrayList<>();
 

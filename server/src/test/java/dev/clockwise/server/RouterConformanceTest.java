@@ -2,9 +2,9 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.Property;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.command.KeyPositions;

@@ -47,8 +47,9 @@ class ServerTest {
             int port = site.port();
             assertThatThrownBy(() -> TestFleet.ofDocument(folder, document(port)))
                     .isInstanceOf(IOException.class)
-                    .hasMessage("cannot listen on 127.0.0.1:" + port
-                            + " (Address already in use): end what listens there, or name another port, 0 for any that is free");
+                    .hasMessage(
+                            "cannot listen on 127.0.0.1:" + port
+                                    + " (Address already in use): end what listens there, or name another port, 0 for any that is free");
             try (Talk talk = site.talk()) {
                 assertThat(talk.ask("PING")).isEqualTo("+PONG\r\n");
             }

@@ -53,7 +53,8 @@ class SmallMemoryTest {
     @AfterEach
     void close(TestInfo test) throws IOException {
         try {
-            System.out.println(test.getDisplayName() + ": " + router.usedMebibytes() + " MiB in use, at most " + router.peakResidentMebibytes() + " MiB resident");
+            System.out.println(test.getDisplayName() + ": " + router.usedMebibytes() + " MiB in use, at most "
+                    + router.peakResidentMebibytes() + " MiB resident");
         } finally {
             router.close();
             a.close();
@@ -71,7 +72,11 @@ class SmallMemoryTest {
     }
 
     private String keyOf(String node) {
-        return IntStream.range(0, 100).mapToObj(i -> "k" + i).filter(key -> Placement.of(topology).owner(key).id().equals(node)).findFirst().orElseThrow();
+        return IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(key -> Placement.of(topology).owner(key).id().equals(node))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static byte[] set(String key, int bytes) {
@@ -88,7 +93,8 @@ class SmallMemoryTest {
         client.send(set(key, bytes));
         assertThat(read(client)).isEqualTo(OK);
         client.send("GET", key);
-        assertThat(Arrays.mismatch(client.readBytes(), "v".repeat(bytes).getBytes(ISO_8859_1))).isEqualTo(-1);
+        assertThat(Arrays.mismatch(client.readBytes(), "v".repeat(bytes).getBytes(ISO_8859_1)))
+                .isEqualTo(-1);
     }
 
     private void othersAreServed() throws IOException {
@@ -216,7 +222,8 @@ class SmallMemoryTest {
     private Talk sendGets(int thousands) throws IOException {
         Talk client = client();
         writeAndRead(client, "user:1234567", 100);
-        byte[] thousand = "*2\r\n$3\r\nGET\r\n$12\r\nuser:1234567\r\n".repeat(1000).getBytes(ISO_8859_1);
+        byte[] thousand =
+                "*2\r\n$3\r\nGET\r\n$12\r\nuser:1234567\r\n".repeat(1000).getBytes(ISO_8859_1);
         for (int i = 0; i < thousands; i++) {
             client.send(thousand);
         }
@@ -248,7 +255,8 @@ class SmallMemoryTest {
     void aFenceThatIsTooLargeToReadIsCorrected() throws IOException {
         Talk client = client();
         String key = keyOf("a");
-        assertThat(client.ask("EVAL return(redis.call('SETRANGE','clockwise:fence'," + 33 * MIB + ",'x')) 1 " + key)).startsWith(":");
+        assertThat(client.ask("EVAL return(redis.call('SETRANGE','clockwise:fence'," + 33 * MIB + ",'x')) 1 " + key))
+                .startsWith(":");
         client.ask("HELLO 3"); // this needs a new connection, which reads the fence
         await().untilAsserted(() -> assertThat(client.ask("SET " + key + " v")).isEqualTo(OK));
     }

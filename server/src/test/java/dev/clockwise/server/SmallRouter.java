@@ -30,8 +30,15 @@ final class SmallRouter implements AutoCloseable {
     SmallRouter(Path folder, Topology topology, int threads) throws IOException {
         file = folder.resolve("topology.yaml");
         change(topology);
-        process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:+ExitOnOutOfMemoryError",
-                        "-cp", Objects.requireNonNull(System.getProperty("java.class.path")), SmallRouter.class.getName(), file.toString(), "" + threads)
+        process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-cp",
+                        Objects.requireNonNull(System.getProperty("java.class.path")),
+                        SmallRouter.class.getName(),
+                        file.toString(),
+                        "" + threads)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         port = number();
@@ -39,26 +46,35 @@ final class SmallRouter implements AutoCloseable {
 
     /** Prints its port. Then it prints the memory in use for each byte of its input, until the input ends. */
     public static void main(String[] arguments) throws IOException {
-        RedisListenerOptions options = new RedisListenerOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Integer.parseInt(arguments[1]),
-                FleetOptions.of(NodeOptions.of("small").withConnectTimeout(Duration.ofSeconds(10)).withReplyTimeout(Duration.ofSeconds(20))));
-            try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
+        RedisListenerOptions options = new RedisListenerOptions(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Integer.parseInt(arguments[1]),
+                FleetOptions.of(NodeOptions.of("small")
+                        .withConnectTimeout(Duration.ofSeconds(10))
+                        .withReplyTimeout(Duration.ofSeconds(20))));
+        try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                 RedisListener listener = RedisListener.start(source, options)) {
             System.out.println(listener.address().getPort());
             while (System.in.read() >= 0) {
                 ManagementFactory.getMemoryMXBean().gc();
-                long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-                long buffers = ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT).metric().usedDirectMemory();
+                long heap =
+                        ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+                long buffers = ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT)
+                        .metric()
+                        .usedDirectMemory();
                 System.out.println((heap + buffers) >> 20);
             }
         }
     }
 
     private int number() throws IOException {
-        return Integer.parseInt(Objects.requireNonNull(process.inputReader(StandardCharsets.UTF_8).readLine(), "the router has ended"));
+        return Integer.parseInt(Objects.requireNonNull(
+                process.inputReader(StandardCharsets.UTF_8).readLine(), "the router has ended"));
     }
 
     void change(Topology next) throws IOException {
-        Path fresh = Files.writeString(file.resolveSibling("next.yaml"), TopologyDocument.write(next, DocumentFormat.YAML));
+        Path fresh =
+                Files.writeString(file.resolveSibling("next.yaml"), TopologyDocument.write(next, DocumentFormat.YAML));
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -11,11 +11,23 @@ import java.util.List;
 
 /** One client of the soak. Only it writes its keys, so it knows what each reply must be. */
 final class SoakClient implements AutoCloseable {
-    enum Kind { PIPELINE, TRANSACTION, BLOCKING, CHANNEL, SLOW_READER, HALF_CLOSER, GARBAGE, ON_DYING_NODE, HOARDER, GLUTTON }
+    enum Kind {
+        PIPELINE,
+        TRANSACTION,
+        BLOCKING,
+        CHANNEL,
+        SLOW_READER,
+        HALF_CLOSER,
+        GARBAGE,
+        ON_DYING_NODE,
+        HOARDER,
+        GLUTTON
+    }
 
     private static final String OK = "+OK\r\n";
     private static final String LARGE = "v".repeat(64 << 10);
-    private static final byte[] HALF_SENT = ("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$9000000\r\n" + "v".repeat(8_000_000)).getBytes(ISO_8859_1);
+    private static final byte[] HALF_SENT =
+            ("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$9000000\r\n" + "v".repeat(8_000_000)).getBytes(ISO_8859_1);
 
     final Kind kind;
     private final int port;
@@ -34,9 +46,13 @@ final class SoakClient implements AutoCloseable {
         this.talk = new Talk(port);
     }
 
-    long turns() { return turns; }
+    long turns() {
+        return turns;
+    }
 
-    long replies() { return replies; }
+    long replies() {
+        return replies;
+    }
 
     /** Reads what the last turn left open, and asks for more. So the router has work for it between its turns. */
     void turn(Talk partner) throws IOException {
@@ -60,7 +76,8 @@ final class SoakClient implements AutoCloseable {
             }
             case GARBAGE -> {
                 reconnect();
-                send(List.of("*x\r\n", "*1\r\n\0\1\2", "*1\r\n$-7\r\n", "GET \"open\r\n").get((int) (turns % 4)));
+                send(List.of("*x\r\n", "*1\r\n\0\1\2", "*1\r\n$-7\r\n", "GET \"open\r\n")
+                        .get((int) (turns % 4)));
             }
             case ON_DYING_NODE -> send("SET " + key + turns + " " + value() + " EX 60\r\nGET " + key + turns + "\r\n");
             case HOARDER -> {
@@ -143,7 +160,9 @@ final class SoakClient implements AutoCloseable {
         return new String(talk.read(), ISO_8859_1);
     }
 
-    private String value() { return key + "/" + turns; }
+    private String value() {
+        return key + "/" + turns;
+    }
 
     private Socket reconnect() throws IOException {
         talk.close();
@@ -152,10 +171,16 @@ final class SoakClient implements AutoCloseable {
         return socket;
     }
 
-    private void send(String text) throws IOException { talk.send(text.getBytes(ISO_8859_1)); }
+    private void send(String text) throws IOException {
+        talk.send(text.getBytes(ISO_8859_1));
+    }
 
-    private static String blob(String text) { return "$" + text.length() + "\r\n" + text + "\r\n"; }
+    private static String blob(String text) {
+        return "$" + text.length() + "\r\n" + text + "\r\n";
+    }
 
     @Override
-    public void close() throws IOException { talk.close(); }
+    public void close() throws IOException {
+        talk.close();
+    }
 }

@@ -34,7 +34,14 @@ class SoakTest {
     private static final int CLIENTS = 2000;
     private static final int THREADS = 20;
     private static final int STEP_SECONDS = 3;
-    private static final List<Kind> COMMON = List.of(Kind.PIPELINE, Kind.TRANSACTION, Kind.BLOCKING, Kind.CHANNEL, Kind.HALF_CLOSER, Kind.GARBAGE, Kind.ON_DYING_NODE);
+    private static final List<Kind> COMMON = List.of(
+            Kind.PIPELINE,
+            Kind.TRANSACTION,
+            Kind.BLOCKING,
+            Kind.CHANNEL,
+            Kind.HALF_CLOSER,
+            Kind.GARBAGE,
+            Kind.ON_DYING_NODE);
 
     private final List<RedisServer> servers = new ArrayList<>();
     private final List<SoakClient> clients = new ArrayList<>();
@@ -65,8 +72,14 @@ class SoakTest {
     private void soak(SmallRouter router, ExecutorService threads) throws Exception {
         Placement placement = Placement.of(next(4));
         for (int i = 0; i < CLIENTS; i++) {
-            Kind kind = i == 2 ? Kind.GLUTTON : i % 100 == 0 ? Kind.HOARDER : i % 100 == 1 ? Kind.SLOW_READER : COMMON.get(i % COMMON.size());
-            clients.add(new SoakClient(kind, router.port(), key(placement, "k" + i, kind == Kind.ON_DYING_NODE ? "cd" : "ab"), key(placement, "none" + i, "ab")));
+            Kind kind = i == 2
+                    ? Kind.GLUTTON
+                    : i % 100 == 0 ? Kind.HOARDER : i % 100 == 1 ? Kind.SLOW_READER : COMMON.get(i % COMMON.size());
+            clients.add(new SoakClient(
+                    kind,
+                    router.port(),
+                    key(placement, "k" + i, kind == Kind.ON_DYING_NODE ? "cd" : "ab"),
+                    key(placement, "none" + i, "ab")));
         }
         List<Future<?>> running = new ArrayList<>();
         for (int from = 0; from < CLIENTS; from += CLIENTS / THREADS) {
@@ -83,21 +96,31 @@ class SoakTest {
         for (Future<?> each : running) {
             each.get();
         }
-        System.out.println("soak: " + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most " + router.peakResidentMebibytes() + " MiB resident, MiB in use: " + used);
+        System.out.println(
+                "soak: " + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most "
+                        + router.peakResidentMebibytes() + " MiB resident, MiB in use: " + used);
         assertThat(clients).allMatch(client -> client.turns() > 1);
         // What hoarders hold comes and goes. A leak raises the floor.
-        assertThat(Collections.min(used.subList(steps * 3 / 4, steps))).as("memory is flat: %s", used).isLessThan(Collections.max(used.subList(0, steps / 2)) + 8);
+        assertThat(Collections.min(used.subList(steps * 3 / 4, steps)))
+                .as("memory is flat: %s", used)
+                .isLessThan(Collections.max(used.subList(0, steps / 2)) + 8);
         for (SoakClient client : clients) {
             client.close();
         }
         try (Talk talk = router.talk()) {
-            while (talk.ask("CLIENT LIST").lines().filter(line -> line.startsWith("id=")).count() > 1) {
+            while (talk.ask("CLIENT LIST")
+                            .lines()
+                            .filter(line -> line.startsWith("id="))
+                            .count()
+                    > 1) {
                 Thread.onSpinWait();
             }
             int left = router.usedMebibytes();
             System.out.println("soak: " + left + " MiB in use after the clients have left");
             assertThat(left).isLessThan(40);
-            assertThat(talk.ask("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20))).as("the new node serves, and there is room").isEqualTo("+OK\r\n");
+            assertThat(talk.ask("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20)))
+                    .as("the new node serves, and there is room")
+                    .isEqualTo("+OK\r\n");
         }
     }
 
@@ -134,11 +157,21 @@ class SoakTest {
     }
 
     private Topology next(int nodes) {
-        return Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(servers.stream().limit(nodes).map(RedisServer::port).toList())).withEpoch(++epoch);
+        return Topology.of(
+                        RingRule.NATIVE.withTag(HashTag.BRACES),
+                        TestFleet.nodes(servers.stream()
+                                .limit(nodes)
+                                .map(RedisServer::port)
+                                .toList()))
+                .withEpoch(++epoch);
     }
 
     /** A key that one of these nodes owns. */
     private static String key(Placement placement, String name, String nodes) {
-        return IntStream.range(0, 1000).mapToObj(i -> "{" + name + "." + i + "}").filter(key -> nodes.contains(placement.owner(key).id())).findFirst().orElseThrow();
+        return IntStream.range(0, 1000)
+                .mapToObj(i -> "{" + name + "." + i + "}")
+                .filter(key -> nodes.contains(placement.owner(key).id()))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -141,9 +141,11 @@ class StandInsTest {
     void whatNeedsAConnectionOfItsOwnIsNotRerouted() throws Exception {
         String key = key();
         stopOwner();
-        assertThat(client.ask("BLPOP " + key + " 1")).startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
+        assertThat(client.ask("BLPOP " + key + " 1"))
+                .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
         assertThat(client.ask("MULTI")).isEqualTo(OK);
-        assertThat(client.ask("SET " + key + " 1")).startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
+        assertThat(client.ask("SET " + key + " 1"))
+                .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
         assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
     }
 
@@ -217,7 +219,8 @@ class StandInsTest {
 
     private String standIn(String key) {
         return fleet.listener()
-                .router().server(fleet.listener().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
+                .router()
+                .server(fleet.listener().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
                 .id();
     }
 

@@ -80,8 +80,8 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
             throws IOException {
         topology = first;
         file = write(folder.resolve("topology.yaml"), topology);
-        source =
-                StoreSource.builder(new FileStore(file, Duration.ofMillis(20), null)).open();
+        source = StoreSource.builder(new FileStore(file, Duration.ofMillis(20), null))
+                .open();
         listener = RedisListener.start(
                 source,
                 new RedisListenerOptions(
@@ -202,7 +202,8 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
     void begin(Topology next) throws IOException {
         Path fresh = write(file.resolveSibling("next.yaml"), next);
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        requireNonNull(source, "only a fleet that started from options tells of changes").refresh();
+        requireNonNull(source, "only a fleet that started from options tells of changes")
+                .refresh();
         topology = next;
     }
 

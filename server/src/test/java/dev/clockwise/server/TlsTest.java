@@ -85,7 +85,8 @@ class TlsTest {
 
     @Test
     void loginWorksOverTls() throws Exception {
-        try (TestFleet site = TestFleet.ofFields(folder, TLS + ", users: [ { name: ada, password: \"" + TestFleet.RIGHT + "\" } ]");
+        try (TestFleet site = TestFleet.ofFields(
+                        folder, TLS + ", users: [ { name: ada, password: \"" + TestFleet.RIGHT + "\" } ]");
                 Talk talk = new Talk(connect(site.port(), "server.crt"))) {
             assertThat(talk.ask("GET k")).startsWith("-NOAUTH");
             assertThat(talk.ask("AUTH ada right")).isEqualTo("+OK\r\n");

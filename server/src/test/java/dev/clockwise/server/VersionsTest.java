@@ -58,9 +58,12 @@ class VersionsTest {
     void copyingIsServedAndHoldingStaysRefusedThroughAnOutage() throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1);
                 Talk client = fleet.talk()) {
-            Revision copying = Revision.of(fleet.topology()).thenCopying(Topology.of(Node.of("z").withAddress("redis://:s3cret@h:1")));
+            Revision copying = Revision.of(fleet.topology())
+                    .thenCopying(Topology.of(Node.of("z").withAddress("redis://:s3cret@h:1")));
             serve(fleet, copying);
-            assertThat(fleet.get("/topology").body()).contains("copying", "redis://h:1").doesNotContain("s3cret");
+            assertThat(fleet.get("/topology").body())
+                    .contains("copying", "redis://h:1")
+                    .doesNotContain("s3cret");
             String holding = TopologyDocument.write(copying.thenHolding(Instant.EPOCH), DocumentFormat.YAML);
             fleet.replace(holding);
             await().until(() -> fleet.listener().fleet().refusal() != null);
@@ -81,7 +84,8 @@ class VersionsTest {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1)) {
             Revision served = Revision.of(30, fleet.topology());
             serve(fleet, served);
-            await().untilAsserted(() -> assertThat(Routers.ask(served, options -> options).seen())
+            await().untilAsserted(() -> assertThat(
+                            Routers.ask(served, options -> options).seen())
                     .extracting(Routers.Seen::state)
                     .containsExactly(Routers.State.CURRENT));
         }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -26,9 +26,12 @@ record Layout(Placement placement, Map<String, InetSocketAddress> addresses) {
         for (Node node : topology.nodes()) {
             Matcher address = ADDRESS.matcher(Objects.requireNonNullElse(node.address(), node.id()));
             if (!address.matches()) {
-                throw new IllegalArgumentException("the address of node " + node.quotedId() + " must be HOST:PORT or memcached://HOST:PORT");
+                throw new IllegalArgumentException(
+                        "the address of node " + node.quotedId() + " must be HOST:PORT or memcached://HOST:PORT");
             }
-            addresses.put(node.id(), new InetSocketAddress(InetAddress.getByName(address.group(1)), Integer.parseInt(address.group(2))));
+            addresses.put(
+                    node.id(),
+                    new InetSocketAddress(InetAddress.getByName(address.group(1)), Integer.parseInt(address.group(2))));
         }
         return new Layout(Placement.of(topology), Map.copyOf(addresses));
     }

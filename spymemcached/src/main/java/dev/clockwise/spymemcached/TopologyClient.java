@@ -33,7 +33,8 @@ public final class TopologyClient {
                 throw thrown.getTargetException();
             }
         };
-        Object factory = Proxy.newProxyInstance(ConnectionFactory.class.getClassLoader(), new Class<?>[] {ConnectionFactory.class}, calls);
+        Object factory = Proxy.newProxyInstance(
+                ConnectionFactory.class.getClassLoader(), new Class<?>[] {ConnectionFactory.class}, calls);
         return new MemcachedClient((ConnectionFactory) factory, first.servers());
     }
 }

@@ -1,8 +1,8 @@
 package dev.clockwise.spymemcached;
 
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -39,7 +39,13 @@ final class TopologyConnection extends MemcachedConnection {
     private volatile Layout wanted;
 
     TopologyConnection(ConnectionFactory factory, TopologySource source, Layout first) throws IOException {
-        super(factory.getReadBufSize(), factory, List.of(), factory.getInitialObservers(), factory.getFailureMode(), factory.getOperationFactory());
+        super(
+                factory.getReadBufSize(),
+                factory,
+                List.of(),
+                factory.getInitialObservers(),
+                factory.getFailureMode(),
+                factory.getOperationFactory());
         this.source = source;
         this.owners = (TopologyLocator) locator;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(factory.getOperationTimeout());
@@ -63,7 +69,10 @@ final class TopologyConnection extends MemcachedConnection {
             wanted = Layout.of(revision.topology());
             selector.wakeup();
         } catch (UnknownHostException | IllegalArgumentException refused) {
-            getLogger().warn("version %d of %s is not used: %s; the last good topology holds", revision.version(), source.name(), refused.getMessage());
+            getLogger()
+                    .warn(
+                            "version %d of %s is not used: %s; the last good topology holds",
+                            revision.version(), source.name(), refused.getMessage());
             if (refused instanceof UnknownHostException) {
                 CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS).execute(() -> prepare(revision));
             }

@@ -3,6 +3,7 @@ package dev.clockwise.spymemcached;
 import dev.clockwise.Node;
 import java.net.SocketAddress;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.Objects;
 import net.spy.memcached.MemcachedNode;
 import net.spy.memcached.MemcachedNodeROImpl;
 import net.spy.memcached.NodeLocator;
-import java.util.HashMap;
 
 /** Finds the server of a key. Each lookup sees one whole topology. One thread changes it, and any thread may ask. */
 final class TopologyLocator implements NodeLocator {
@@ -51,7 +51,9 @@ final class TopologyLocator implements NodeLocator {
     @Override
     public Iterator<MemcachedNode> getSequence(String key) {
         Snapshot now = snapshot;
-        return now.layout().placement().owners(key, TRIES).stream().map(now::server).iterator();
+        return now.layout().placement().owners(key, TRIES).stream()
+                .map(now::server)
+                .iterator();
     }
 
     @Override

@@ -14,9 +14,9 @@ import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.testkit.RunningPeer;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,7 +52,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client on real memcached servers. */
 class TopologyClientTest {
-    private static final List<String> KEYS = IntStream.range(0, 200).mapToObj(i -> "schlüssel:" + i).toList();
+    private static final List<String> KEYS =
+            IntStream.range(0, 200).mapToObj(i -> "schlüssel:" + i).toList();
 
     @TempDir
     private Path folder = Path.of("");
@@ -78,14 +79,20 @@ class TopologyClientTest {
         Node movedB = server("b");
         TopologySource source = source(Topology.of(a, b));
         // In this mode an operation fails if its server is not connected yet.
-        MemcachedClient client = ready(TopologyClient.connect(source, new ConnectionFactoryBuilder().setProtocol(protocol).setFailureMode(FailureMode.Cancel).build()));
+        MemcachedClient client = ready(TopologyClient.connect(
+                source,
+                new ConnectionFactoryBuilder()
+                        .setProtocol(protocol)
+                        .setFailureMode(FailureMode.Cancel)
+                        .build()));
         AtomicBoolean done = new AtomicBoolean();
         opened.push(() -> done.set(true));
         FutureTask<Integer> traffic = new FutureTask<>(() -> {
             int rounds = 0;
             for (; !done.get(); rounds++) {
                 List<String> keys = KEYS.stream().map(key -> "traffic:" + key).toList();
-                for (var write : keys.stream().map(key -> client.set(key, 0, key)).toList()) {
+                for (var write :
+                        keys.stream().map(key -> client.set(key, 0, key)).toList()) {
                     assertThat(write.get()).isTrue();
                 }
                 client.getBulk(keys).forEach((key, value) -> assertThat(value).isEqualTo(key));
@@ -117,8 +124,10 @@ class TopologyClientTest {
     @ParameterizedTest
     @ValueSource(strings = {"ketama", "array-mod"})
     void theStockClientFindsEveryKeyOfItsDialect(String dialect) throws Exception {
-        PlacementRule rule = Dialects.named("spymemcached-" + dialect).orElseThrow().rule();
-        ConnectionFactory stock = dialect.equals("ketama") ? new KetamaConnectionFactory() : new DefaultConnectionFactory();
+        PlacementRule rule =
+                Dialects.named("spymemcached-" + dialect).orElseThrow().rule();
+        ConnectionFactory stock =
+                dialect.equals("ketama") ? new KetamaConnectionFactory() : new DefaultConnectionFactory();
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             nodes.add(Node.of(address(server("any"))).withAttribute("order", Integer.toString(i)));
@@ -128,7 +137,8 @@ class TopologyClientTest {
         for (List<Node> now : List.of(nodes, nodes.subList(1, 3))) {
             change(source, client, Topology.of(rule, now));
             String value = write(client, source);
-            MemcachedClient other = ready(new MemcachedClient(stock, AddrUtil.getAddresses(now.stream().map(Node::id).toList())));
+            MemcachedClient other = ready(new MemcachedClient(
+                    stock, AddrUtil.getAddresses(now.stream().map(Node::id).toList())));
             assertThat(other.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
         }
     }
@@ -163,10 +173,12 @@ class TopologyClientTest {
         RunningPeer peer = new RunningPeer("memcached");
         opened.push(peer);
         int port = freePort();
-        peer.start(() -> {
-            new Socket(InetAddress.getLoopbackAddress(), port).close();
-            return true;
-        }, List.of("-u", "nobody", "-l", "127.0.0.1", "-p", Integer.toString(port), "-t", "1"));
+        peer.start(
+                () -> {
+                    new Socket(InetAddress.getLoopbackAddress(), port).close();
+                    return true;
+                },
+                List.of("-u", "nobody", "-l", "127.0.0.1", "-p", Integer.toString(port), "-t", "1"));
         String address = "127.0.0.1:" + port;
         direct.put(address, ready(new MemcachedClient(AddrUtil.getAddresses(address))));
         return Node.of(id).withAddress("memcached://" + address);
@@ -188,7 +200,9 @@ class TopologyClientTest {
 
     /** Without the connection that asks. */
     private int connections(Node node) {
-        return Integer.parseInt(requireNonNull(at(node).getStats().values().iterator().next().get("curr_connections"))) - 1;
+        return Integer.parseInt(requireNonNull(
+                        at(node).getStats().values().iterator().next().get("curr_connections")))
+                - 1;
     }
 
     private MemcachedClient ready(MemcachedClient client) {
@@ -198,14 +212,17 @@ class TopologyClientTest {
     }
 
     private TopologySource source(Topology first) throws IOException {
-        TopologySource source = TopologySource.open(Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(first, DocumentFormat.YAML)));
+        TopologySource source = TopologySource.open(
+                Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(first, DocumentFormat.YAML)));
         opened.push(source);
         return source;
     }
 
     private static void publish(TopologySource source, Topology next) {
         Revision now = source.current();
-        source.propose(now.version(), now.then(next.withEpoch(now.topology().nextEpoch())), "test").toCompletableFuture().join();
+        source.propose(now.version(), now.then(next.withEpoch(now.topology().nextEpoch())), "test")
+                .toCompletableFuture()
+                .join();
     }
 
     /** Publishes a topology, and waits until the client uses it. */
@@ -214,7 +231,11 @@ class TopologyClientTest {
         Placement placement = Placement.of(next);
         eventually(() -> {
             NodeLocator locator = client.getNodeLocator();
-            return KEYS.stream().allMatch(key -> locator.getPrimary(key).getSocketAddress().toString().endsWith(address(placement.owner(key))));
+            return KEYS.stream()
+                    .allMatch(key -> locator.getPrimary(key)
+                            .getSocketAddress()
+                            .toString()
+                            .endsWith(address(placement.owner(key))));
         });
     }
 
@@ -228,6 +249,8 @@ class TopologyClientTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(20)).until(condition);
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofSeconds(20))
+                .until(condition);
     }
 }

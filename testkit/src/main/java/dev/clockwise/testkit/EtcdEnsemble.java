@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /** Real etcd processes. Where the program is missing, the test is skipped or fails, as {@link Peer#require} tells. */
 public final class EtcdEnsemble implements Ensemble {
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<RunningPeer> members = new ArrayList<>();
     private final List<Integer> ports;
     private final List<Integer> peerPorts;
@@ -62,15 +63,19 @@ public final class EtcdEnsemble implements Ensemble {
     @Override
     public void restart(int member) throws IOException, InterruptedException {
         int peer = peerPorts.get(member);
-        String all = peerPorts.stream().map(port -> "m" + port + "=" + url(port)).collect(Collectors.joining(","));
-        members.get(member).start(() -> true, List.of(
-                "--name=m" + peer,
-                "--listen-client-urls=" + url(ports.get(member)),
-                "--advertise-client-urls=" + url(ports.get(member)),
-                "--listen-peer-urls=" + url(peer),
-                "--initial-advertise-peer-urls=" + url(peer),
-                "--initial-cluster=" + all,
-                "--bcrypt-cost=4"));
+        String all =
+                peerPorts.stream().map(port -> "m" + port + "=" + url(port)).collect(Collectors.joining(","));
+        members.get(member)
+                .start(
+                        () -> true,
+                        List.of(
+                                "--name=m" + peer,
+                                "--listen-client-urls=" + url(ports.get(member)),
+                                "--advertise-client-urls=" + url(ports.get(member)),
+                                "--listen-peer-urls=" + url(peer),
+                                "--initial-advertise-peer-urls=" + url(peer),
+                                "--initial-cluster=" + all,
+                                "--bcrypt-cost=4"));
     }
 
     private static String url(int port) {

@@ -13,7 +13,13 @@ public final class FreePorts {
 
     /** Distinct ports of the loopback address that are free now. */
     public static List<Integer> take(int count) {
-        return ThreadLocalRandom.current().ints(20_000, 32_000).distinct().filter(FreePorts::isFree).limit(count).boxed().toList();
+        return ThreadLocalRandom.current()
+                .ints(20_000, 32_000)
+                .distinct()
+                .filter(FreePorts::isFree)
+                .limit(count)
+                .boxed()
+                .toList();
     }
 
     private static boolean isFree(int port) {

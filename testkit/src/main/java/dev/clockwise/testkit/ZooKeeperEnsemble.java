@@ -1,19 +1,20 @@
 package dev.clockwise.testkit;
 
-import java.lang.management.ManagementFactory;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.curator.test.InstanceSpec;
-import org.apache.curator.test.TestingCluster;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.apache.curator.test.InstanceSpec;
+import org.apache.curator.test.TestingCluster;
 
 /** Real ZooKeeper servers in this JVM. A module that uses them names {@code curator-test} in its pom. */
 public final class ZooKeeperEnsemble implements Ensemble {
@@ -35,7 +36,16 @@ public final class ZooKeeperEnsemble implements Ensemble {
         List<Integer> ports = FreePorts.take(3 * count);
         for (int i = 0; i < count; i++) {
             members.add(new InstanceSpec(
-                    null, ports.get(3 * i), ports.get(3 * i + 1), ports.get(3 * i + 2), true, i + 1, TICK_MILLIS, 0, settings, "127.0.0.1"));
+                    null,
+                    ports.get(3 * i),
+                    ports.get(3 * i + 1),
+                    ports.get(3 * i + 2),
+                    true,
+                    i + 1,
+                    TICK_MILLIS,
+                    0,
+                    settings,
+                    "127.0.0.1"));
         }
         ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(members);
         try {

@@ -37,7 +37,8 @@ class LocalRedisTest {
         try (LocalRedis again = LocalRedis.start(port, "--requirepass", "a b");
                 Talk talk = new Talk(port)) {
             assertThat(talk.ask("PING")).startsWith("-NOAUTH");
-            assertThat(Files.getPosixFilePermissions(again.directory())).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+            assertThat(Files.getPosixFilePermissions(again.directory()))
+                    .isEqualTo(PosixFilePermissions.fromString("rwx------"));
         }
     }
 
@@ -45,7 +46,11 @@ class LocalRedisTest {
     void aStoppedServerIsClosedEvenByAnInterruptedThread() throws Exception {
         LocalRedis redis = LocalRedis.start();
         try (redis) {
-            assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + redis.process().pid()).start().waitFor()).isZero();
+            assertThat(new ProcessBuilder(
+                                    "sh", "-c", "kill -STOP " + redis.process().pid())
+                            .start()
+                            .waitFor())
+                    .isZero();
             Thread.currentThread().interrupt();
         }
         assertThat(Thread.interrupted()).isTrue();
@@ -69,7 +74,9 @@ class LocalRedisTest {
         Path named = program("redis-server", "Redis server v=7.2.0");
         Map<String, String> environment = Map.of("CLOCKWISE_REDIS", named.toString());
         assertThat(RedisBinary.choose(environment).path()).isEqualTo(named);
-        assertThat(RedisBinary.choose(Map.of("CLOCKWISE_REDIS", "bundled", "PATH", folder.toString())).version()).startsWith("6.2.");
+        assertThat(RedisBinary.choose(Map.of("CLOCKWISE_REDIS", "bundled", "PATH", folder.toString()))
+                        .version())
+                .startsWith("6.2.");
         program("redis-server", "Redis server v=5.0.7");
         assertThatIOException()
                 .isThrownBy(() -> RedisBinary.choose(environment))
@@ -79,7 +86,9 @@ class LocalRedisTest {
     @Test
     void aBundledBinaryThatDoesNotRunGivesWayToTheNext() throws Exception {
         List<String> resources = new ArrayList<>(List.of("dev/clockwise/local/lacks-a-library"));
-        assertThatIOException().isThrownBy(() -> RedisBinary.unpack(resources)).withMessageContainingAll("libssl", "install redis-server");
+        assertThatIOException()
+                .isThrownBy(() -> RedisBinary.unpack(resources))
+                .withMessageContainingAll("libssl", "install redis-server");
         resources.addAll(RedisBinary.bundledFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
         assertThat(RedisBinary.unpack(resources).version()).startsWith("6.2.");
     }
@@ -87,8 +96,11 @@ class LocalRedisTest {
     @Test
     void theArtifactHasEveryBinaryThatIsNamed() throws Exception {
         for (String platform : List.of("Linux amd64", "Linux aarch64", "Mac OS X x86_64", "Mac OS X aarch64")) {
-            assertThat(RedisBinary.bundledFor(platform)).allMatch(name -> RedisBinary.class.getResource("/" + name) != null);
+            assertThat(RedisBinary.bundledFor(platform))
+                    .allMatch(name -> RedisBinary.class.getResource("/" + name) != null);
         }
-        assertThatIOException().isThrownBy(() -> RedisBinary.bundledFor("Windows 11 amd64")).withMessageContaining("WSL");
+        assertThatIOException()
+                .isThrownBy(() -> RedisBinary.bundledFor("Windows 11 amd64"))
+                .withMessageContaining("WSL");
     }
 }

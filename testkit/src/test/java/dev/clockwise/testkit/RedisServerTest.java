@@ -54,7 +54,10 @@ class RedisServerTest {
                 .isThrownBy(() -> RedisServer.start("--no-such-option", "yes"))
                 .withMessageStartingWith("redis-server ended with 1: ")
                 .withMessageContaining("no-such-option");
-        assertThat(ProcessHandle.current().descendants().map(ProcessHandle::info).map(ProcessHandle.Info::command))
+        assertThat(ProcessHandle.current()
+                        .descendants()
+                        .map(ProcessHandle::info)
+                        .map(ProcessHandle.Info::command))
                 .filteredOn(Optional::isPresent)
                 .noneMatch(command -> command.orElseThrow().contains("redis-server"));
     }

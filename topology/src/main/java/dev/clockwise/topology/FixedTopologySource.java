@@ -42,7 +42,8 @@ public final class FixedTopologySource implements TopologySource {
     }
 
     @Override
-    public CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
+    public CompletionStage<Revision> propose(
+            long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
         return CompletableFuture.failedFuture(new IllegalArgumentException(
                 "a topology of the command line cannot be changed: name a file by -t; nothing was changed"));
     }

@@ -52,7 +52,9 @@ final class History {
 
     /** Every entry that can be read. */
     List<HistoryEntry> all() {
-        return store.versions().stream().flatMap(version -> entry(version).stream()).toList();
+        return store.versions().stream()
+                .flatMap(version -> entry(version).stream())
+                .toList();
     }
 
     /** The entries within two versions. The store holds {@code present}; an entry above that was never published. */
@@ -83,7 +85,8 @@ final class History {
             throw new IllegalArgumentException("the proposed topology cannot be written as " + format
                     + " so that it reads the same: this is a fault in Clockwise; nothing was changed");
         }
-        byte[] entry = pack(new HistoryEntry(Optional.of(Instant.now()), who(), withoutSecrets(command), next), document);
+        byte[] entry =
+                pack(new HistoryEntry(Optional.of(Instant.now()), who(), withoutSecrets(command), next), document);
         Map<Long, byte[]> added = new HashMap<>(Map.of(next.version(), entry));
         if (expected != null && before != null && entryOf(before).isEmpty()) {
             added.put(before.version(), pack(byHand(before), expected.bytes()));
@@ -95,7 +98,8 @@ final class History {
     private Set<Long> surplus(Set<Long> added, long newest, int entryBytes) {
         List<Long> others = new ArrayList<>(store.versions());
         others.removeAll(added);
-        Collections.rotate(others, (int) others.stream().filter(version -> version > newest).count());
+        Collections.rotate(others, (int)
+                others.stream().filter(version -> version > newest).count());
         int kept = Math.max(FEWEST_ENTRIES, Math.min(MOST_ENTRIES, MOST_BYTES / entryBytes));
         return Set.copyOf(others.subList(0, Math.max(0, Math.min(MOST_DROPPED, others.size() + added.size() - kept))));
     }
@@ -120,16 +124,22 @@ final class History {
                 throw new IOException("it has no document");
             }
             Optional<Instant> when = parts[0].isEmpty() ? Optional.empty() : Optional.of(Instant.parse(parts[0]));
-            Revision revision = TopologyDocument.parseRevision(parts[3].getBytes(StandardCharsets.UTF_8), "its document");
+            Revision revision =
+                    TopologyDocument.parseRevision(parts[3].getBytes(StandardCharsets.UTF_8), "its document");
             return Optional.of(new HistoryEntry(when, line(parts[1]), line(parts[2]), revision));
         } catch (IOException | DateTimeException | DocumentException e) {
-            LOG.warn("{}: the history leaves out version {}, which is damaged: {}", store.name(), version, e.getMessage());
+            LOG.warn(
+                    "{}: the history leaves out version {}, which is damaged: {}",
+                    store.name(),
+                    version,
+                    e.getMessage());
             return Optional.empty();
         }
     }
 
     private static byte[] pack(HistoryEntry entry, byte[] document) {
-        String head = entry.when().map(Instant::toString).orElse("") + "\n" + line(entry.who()) + "\n" + line(entry.command()) + "\n";
+        String head = entry.when().map(Instant::toString).orElse("") + "\n" + line(entry.who()) + "\n"
+                + line(entry.command()) + "\n";
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bytes)) {
             out.write(head.getBytes(StandardCharsets.UTF_8));

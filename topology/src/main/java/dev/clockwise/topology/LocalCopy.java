@@ -29,7 +29,8 @@ final class LocalCopy {
 
     LocalCopy(Path folder, String store) {
         this.folder = folder;
-        this.file = folder.resolve("topology-" + UUID.nameUUIDFromBytes(store.getBytes(StandardCharsets.UTF_8)) + ".yaml");
+        this.file =
+                folder.resolve("topology-" + UUID.nameUUIDFromBytes(store.getBytes(StandardCharsets.UTF_8)) + ".yaml");
     }
 
     Path file() {
@@ -60,11 +61,17 @@ final class LocalCopy {
             boolean done = false;
             while (!done) {
                 Optional<Store.Content> old = copy.read();
-                done = old.flatMap(this::parse).filter(kept -> kept.version() >= version).isPresent()
+                done = old.flatMap(this::parse)
+                                .filter(kept -> kept.version() >= version)
+                                .isPresent()
                         || copy.replace(old.orElse(null), document, Map.of(), Set.of());
             }
         } catch (IOException | DocumentException e) {
-            LOG.warn("version {} has no local copy, so do not restart while the store is away ({}): make {} writable", version, e.getMessage(), folder);
+            LOG.warn(
+                    "version {} has no local copy, so do not restart while the store is away ({}): make {} writable",
+                    version,
+                    e.getMessage(),
+                    folder);
         }
     }
 }

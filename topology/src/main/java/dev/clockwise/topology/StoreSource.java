@@ -61,7 +61,7 @@ public final class StoreSource implements TopologySource {
     /** The last good document that was read, so that it is parsed only once. */
     private @Nullable Found last;
 
-private @Nullable CompletionStage<Revision> nextRead;
+    private @Nullable CompletionStage<Revision> nextRead;
 
     private record Found(Store.Content content, Revision revision) {}
 
@@ -128,7 +128,8 @@ private @Nullable CompletionStage<Revision> nextRead;
         }
 
         private StoreSource fromStore(@Nullable LocalCopy copy) {
-            Store.Content content = store.read().orElseThrow(() -> missing(store, "publish one with clockwise topology apply"));
+            Store.Content content =
+                    store.read().orElseThrow(() -> missing(store, "publish one with clockwise topology apply"));
             Revision first = parse(store, content, 0, check);
             if (copy != null) {
                 copy.keep(first.version(), content.bytes());
@@ -139,7 +140,10 @@ private @Nullable CompletionStage<Revision> nextRead;
         private StoreSource fromCopy(LocalCopy copy, Revision kept) {
             StoreSource source = new StoreSource(this, copy, kept, null);
             if (!source.refresh()) {
-                LOG.warn("starting at version {} from the local copy {}; if the store began anew on purpose, delete the copy and restart", kept.version(), copy.file());
+                LOG.warn(
+                        "starting at version {} from the local copy {}; if the store began anew on purpose, delete the copy and restart",
+                        kept.version(),
+                        copy.file());
             }
             return source;
         }
@@ -159,16 +163,20 @@ private @Nullable CompletionStage<Revision> nextRead;
             Store.Content content = store.read().orElse(null);
             Revision found = null;
             try {
-                found = content == null || content.bytes().length == 0 ? null : parse(store, content, 0, revision -> {});
+                found = content == null || content.bytes().length == 0
+                        ? null
+                        : parse(store, content, 0, revision -> {});
             } catch (DocumentException e) {
                 if (!overCorrupt) {
                     throw e;
                 }
             }
             if (found != null) {
-                throw new VersionConflictException(store.name(), 0, found, history.between(found.version(), found.version(), found));
+                throw new VersionConflictException(
+                        store.name(), 0, found, history.between(found.version(), found.version(), found));
             }
-            Revision next = first.withVersion(store.versions().stream().map(old -> old + 1).reduce(first.version(), Math::max));
+            Revision next = first.withVersion(
+                    store.versions().stream().map(old -> old + 1).reduce(first.version(), Math::max));
             if (history.publish(content, null, next, command)) {
                 return next;
             }
@@ -193,7 +201,8 @@ private @Nullable CompletionStage<Revision> nextRead;
         try {
             check.accept(found);
         } catch (IllegalArgumentException e) {
-            throw new DocumentException(store.name(), "version " + found.version() + " was refused: " + e.getMessage(), e);
+            throw new DocumentException(
+                    store.name(), "version " + found.version() + " was refused: " + e.getMessage(), e);
         }
         return found;
     }
@@ -248,7 +257,10 @@ private @Nullable CompletionStage<Revision> nextRead;
         synchronized (turn) {
             try {
                 Store.Content content = store.read()
-                        .orElseThrow(() -> missing(store, "publish it again with a version above " + current().version()));
+                        .orElseThrow(() -> missing(
+                                store,
+                                "publish it again with a version above "
+                                        + current().version()));
                 Revision revision = last != null && Arrays.equals(last.content().bytes(), content.bytes())
                         ? last.revision()
                         : parse(store, content, current().topology().nodes().size(), check);
@@ -297,16 +309,22 @@ private @Nullable CompletionStage<Revision> nextRead;
         return later(() -> take().revision());
     }
 
-/** Callers share a read that has not begun yet. So reads do not pile up while the store is slow. */
-@Override
-public synchronized CompletionStage<Revision> readNewest() {
-if (nextRead == null) {
-nextRead = later(() -> {
-synchronized (this) { nextRead = null; }
-if (store instanceof FileStore) { FileStore.refuseConfigMap(Path.of(store.name())); }
-return take().revision();
-}); }
-return nextRead; }
+    /** Callers share a read that has not begun yet. So reads do not pile up while the store is slow. */
+    @Override
+    public synchronized CompletionStage<Revision> readNewest() {
+        if (nextRead == null) {
+            nextRead = later(() -> {
+                synchronized (this) {
+                    nextRead = null;
+                }
+                if (store instanceof FileStore) {
+                    FileStore.refuseConfigMap(Path.of(store.name()));
+                }
+                return take().revision();
+            });
+        }
+        return nextRead;
+    }
 
     @Override
     public List<HistoryEntry> history(long first, long last) {
@@ -315,11 +333,13 @@ return nextRead; }
     }
 
     @Override
-    public CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
+    public CompletionStage<Revision> propose(
+            long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
         return later(() -> {
             if (next.version() <= expectedVersion) {
-                throw new IllegalArgumentException("a proposed topology must have a version above the expected " + expectedVersion
-                        + " (was " + next.version() + "): make it from the current one; nothing was changed");
+                throw new IllegalArgumentException(
+                        "a proposed topology must have a version above the expected " + expectedVersion + " (was "
+                                + next.version() + "): make it from the current one; nothing was changed");
             }
             if (noActiveNode == NoActiveNode.REFUSED) {
                 requireActiveNode(next.topology());
@@ -337,7 +357,10 @@ return nextRead; }
                 Revision before = found.revision();
                 if (before.version() != expectedVersion) {
                     throw new VersionConflictException(
-                            name(), expectedVersion, before, history.between(expectedVersion + 1, before.version(), before));
+                            name(),
+                            expectedVersion,
+                            before,
+                            history.between(expectedVersion + 1, before.version(), before));
                 }
                 requireEpoch(before.topology(), next.topology());
                 if (history.publish(found.content(), before, next, command)) {
@@ -349,7 +372,8 @@ return nextRead; }
     }
 
     private static void requireEpoch(Topology before, Topology next) {
-        long least = before.placementFingerprint().equals(next.placementFingerprint()) ? before.epoch() : before.nextEpoch();
+        long least =
+                before.placementFingerprint().equals(next.placementFingerprint()) ? before.epoch() : before.nextEpoch();
         if (next.epoch() < least) {
             throw new IllegalArgumentException("the proposed topology must have epoch " + least + " or more (was "
                     + next.epoch() + "): make it from the current one; nothing was changed");
@@ -404,8 +428,8 @@ return nextRead; }
     private void failWaiting() {
         for (CompletableFuture<Revision> done : List.copyOf(waiting)) {
             if (waiting.remove(done)) {
-                done.completeExceptionally(
-                        new IllegalStateException(name() + " is closed as a source: open it again; nothing was changed"));
+                done.completeExceptionally(new IllegalStateException(
+                        name() + " is closed as a source: open it again; nothing was changed"));
             }
         }
     }

@@ -30,8 +30,10 @@ public final class Stores {
         return switch (scheme) {
             case "zk" -> ZooKeeperStore.open(name);
             case "etcd" -> EtcdStore.open(name);
-            default -> throw new DocumentException(
-                "the name of a topology", "must be a file, zk://HOSTS/PATH or etcd://HOSTS/KEY (was " + scheme + "://): use one of them");
+            default ->
+                throw new DocumentException(
+                        "the name of a topology",
+                        "must be a file, zk://HOSTS/PATH or etcd://HOSTS/KEY (was " + scheme + "://): use one of them");
         };
     }
 }

@@ -111,7 +111,8 @@ public final class TopologyFeed implements AutoCloseable {
 
     /** Whoever has only ever written an epoch is told about the epoch. */
     private DocumentException refused(Revision current, Revision found) {
-        boolean onlyEpochs = current.version() == current.topology().epoch() && found.version() == found.topology().epoch();
+        boolean onlyEpochs = current.version() == current.topology().epoch()
+                && found.version() == found.topology().epoch();
         String field = onlyEpochs ? "epoch" : "version";
         String problem;
         if (found.version() < current.version()) {

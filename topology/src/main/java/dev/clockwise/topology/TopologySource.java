@@ -1,12 +1,12 @@
 package dev.clockwise.topology;
 
-import java.util.concurrent.CompletableFuture;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -14,8 +14,9 @@ public final class VersionConflictException extends RuntimeException {
     private final transient List<HistoryEntry> since;
 
     VersionConflictException(String source, long expected, Revision actual, List<HistoryEntry> since) {
-        super(Wording.plain(source) + ": the topology must be at version " + expected + " for this change (was at version "
-                + actual.version() + author(since) + "): read it again and decide anew; nothing was changed");
+        super(Wording.plain(source) + ": the topology must be at version " + expected
+                + " for this change (was at version " + actual.version() + author(since)
+                + "): read it again and decide anew; nothing was changed");
         this.expected = expected;
         this.actual = actual;
         this.since = List.copyOf(since);

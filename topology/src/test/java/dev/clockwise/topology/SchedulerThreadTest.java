@@ -39,4 +39,3 @@ class SchedulerThreadTest {
         assertThat(late).isNotDone();
     }
 }
-

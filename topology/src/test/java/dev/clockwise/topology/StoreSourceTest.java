@@ -3,7 +3,6 @@ package dev.clockwise.topology;
 import static dev.clockwise.topology.TopologySourceContract.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -42,7 +41,8 @@ class StoreSourceTest {
         private final Map<Long, byte[]> entries = new TreeMap<>();
         private final List<Watcher> watchers = new ArrayList<>();
         private Optional<Content> content = Optional.empty();
-        private boolean away; private int reads;
+        private boolean away;
+        private int reads;
 
         @Override
         public String name() {
@@ -51,14 +51,16 @@ class StoreSourceTest {
 
         @Override
         public Optional<Content> read() {
-            reads++; if (away) {
+            reads++;
+            if (away) {
                 throw new StoreException(name(), "is away");
             }
             return content;
         }
 
         @Override
-        public boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) {
+        public boolean replace(
+                @Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) {
             content = Optional.of(new Content(document, document));
             entries.keySet().removeAll(dropped);
             entries.putAll(added);
@@ -96,7 +98,11 @@ class StoreSourceTest {
 
     private RecordingListener start() {
         RecordingListener listener = new RecordingListener();
-        StoreSource.builder(store).scheduler(scheduler).localCopyIn(folder).open().watch(listener);
+        StoreSource.builder(store)
+                .scheduler(scheduler)
+                .localCopyIn(folder)
+                .open()
+                .watch(listener);
         return listener;
     }
 
@@ -105,7 +111,8 @@ class StoreSourceTest {
         put(at(7));
         start();
         put(at(8));
-        assertThat(Files.getPosixFilePermissions(new LocalCopy(folder, "memory").file())).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(Files.getPosixFilePermissions(new LocalCopy(folder, "memory").file()))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         store.away = true;
         put(at(11));
         RecordingListener restarted = start();
@@ -161,41 +168,48 @@ class StoreSourceTest {
             source.propose(version, at(version + 1), "next");
         }
         scheduler.run();
-        assertThat(store.versions()).hasSize(History.MOST_ENTRIES).startsWith(5L).endsWith(260L);
-        assertThatThrownBy(() -> StoreSource.create(store, at(1), "again", true)).isInstanceOf(VersionConflictException.class);
+        assertThat(store.versions())
+                .hasSize(History.MOST_ENTRIES)
+                .startsWith(5L)
+                .endsWith(260L);
+        assertThatThrownBy(() -> StoreSource.create(store, at(1), "again", true))
+                .isInstanceOf(VersionConflictException.class);
         put("nonsense");
         store.entries.put(259L, new byte[3]);
-        assertThatThrownBy(() -> StoreSource.create(store, at(1), "mend", false)).isInstanceOf(DocumentException.class);
+        assertThatThrownBy(() -> StoreSource.create(store, at(1), "mend", false))
+                .isInstanceOf(DocumentException.class);
         StoreSource.create(store, at(1), "mend", true);
         assertThat(source.history(258, 300)).extracting(HistoryEntry::version).containsExactly(258L, 260L, 261L);
     }
 
-@Test
-void readsThatWaitTogetherAskTheStoreOnce() {
-put(at(7));
-StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
-int before = store.reads;
-List<CompletionStage<Revision>> asked = List.of(source.readNewest(), source.readNewest(), source.readNewest());
-scheduler.run();
-assertThat(store.reads).isEqualTo(before + 1);
-asked.forEach(read -> assertThat(read).isCompletedWithValue(at(7)));
-put(at(8));
-CompletionStage<Revision> later = source.readNewest();
-scheduler.run();
-assertThat(later).isCompletedWithValue(at(8));
-}
+    @Test
+    void readsThatWaitTogetherAskTheStoreOnce() {
+        put(at(7));
+        StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
+        int before = store.reads;
+        List<CompletionStage<Revision>> asked = List.of(source.readNewest(), source.readNewest(), source.readNewest());
+        scheduler.run();
+        assertThat(store.reads).isEqualTo(before + 1);
+        asked.forEach(read -> assertThat(read).isCompletedWithValue(at(7)));
+        put(at(8));
+        CompletionStage<Revision> later = source.readNewest();
+        scheduler.run();
+        assertThat(later).isCompletedWithValue(at(8));
+    }
 
-/** An interrupt shows that the read waits, without measuring a time. */
-@Test
-void aFileThatIsNewIsNotReadBeforeItRests() throws IOException {
-Path file = folder.resolve("topology.yaml");
-try (FileStore watched = new FileStore(file, Duration.ofSeconds(1), scheduler)) {
-Files.writeString(file, TopologyDocument.write(at(7), DocumentFormat.YAML));
-StoreSource.builder(watched).scheduler(scheduler).open();
-Files.move(file, folder.resolve("old.yaml"));
-Files.writeString(file, "the first half");
-Thread.currentThread().interrupt();
-assertThatThrownBy(watched::read).hasMessageContaining("while it waited");
-} finally { Thread.interrupted(); }
-}
+    /** An interrupt shows that the read waits, without measuring a time. */
+    @Test
+    void aFileThatIsNewIsNotReadBeforeItRests() throws IOException {
+        Path file = folder.resolve("topology.yaml");
+        try (FileStore watched = new FileStore(file, Duration.ofSeconds(1), scheduler)) {
+            Files.writeString(file, TopologyDocument.write(at(7), DocumentFormat.YAML));
+            StoreSource.builder(watched).scheduler(scheduler).open();
+            Files.move(file, folder.resolve("old.yaml"));
+            Files.writeString(file, "the first half");
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(watched::read).hasMessageContaining("while it waited");
+        } finally {
+            Thread.interrupted();
+        }
+    }
 }

@@ -18,7 +18,8 @@ class TopologyFeedTest {
     private final TopologyFeed feed = new TopologyFeed("source", at(7));
 
     private static Revision at(long epoch) {
-        return Revision.of(Topology.of(Node.of("a").withAddress("host:" + epoch)).withEpoch(epoch));
+        return Revision.of(
+                Topology.of(Node.of("a").withAddress("host:" + epoch)).withEpoch(epoch));
     }
 
     private void publish(long epoch) {

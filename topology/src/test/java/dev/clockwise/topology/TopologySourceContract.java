@@ -102,10 +102,14 @@ public abstract class TopologySourceContract {
         TopologySource other = another();
         published(source.propose(7, at(8), "test"));
         Throwable refusal = refused(other.propose(7, at(7).then(at(7).topology().plus(Node.of("c"))), "late"));
-        assertThat(refusal).isInstanceOf(VersionConflictException.class).hasMessageContainingAll("version 7", "version 8", ": test");
+        assertThat(refusal)
+                .isInstanceOf(VersionConflictException.class)
+                .hasMessageContainingAll("version 7", "version 8", ": test");
         assertThat(((VersionConflictException) refusal).expected()).isEqualTo(7);
         assertThat(((VersionConflictException) refusal).actual()).isEqualTo(at(8));
-        assertThat(((VersionConflictException) refusal).since()).extracting(HistoryEntry::revision).containsExactly(at(8));
+        assertThat(((VersionConflictException) refusal).since())
+                .extracting(HistoryEntry::revision)
+                .containsExactly(at(8));
         assertThat(other.current()).as("the loser knows what it lost to").isEqualTo(at(8));
         assertThat(another().current()).isEqualTo(at(8));
     }
@@ -138,9 +142,11 @@ public abstract class TopologySourceContract {
         assertThat(refused(source.propose(7, none, "test")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must have an active node (has none of 1)");
-        assertThat(refused(source.propose(7, at(7).then(Topology.of()), "test"))).isInstanceOf(IllegalArgumentException.class);
+        assertThat(refused(source.propose(7, at(7).then(Topology.of()), "test")))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThat(source.current()).isEqualTo(at(7));
-        assertThat(published(source.propose(7, none, "test", NoActiveNode.ALLOWED))).isEqualTo(none);
+        assertThat(published(source.propose(7, none, "test", NoActiveNode.ALLOWED)))
+                .isEqualTo(none);
         assertThat(another().current()).isEqualTo(none);
     }
 
@@ -252,8 +258,8 @@ public abstract class TopologySourceContract {
         });
         source.watch(after);
         published(source.propose(7, at(8), "test"));
-        eventually(
-                () -> before.versions().equals(List.of(7L, 8L)) && after.versions().equals(List.of(7L, 8L)));
+        eventually(() ->
+                before.versions().equals(List.of(7L, 8L)) && after.versions().equals(List.of(7L, 8L)));
         published(source.propose(8, at(9), "test"));
         eventually(() -> after.versions().equals(List.of(7L, 8L, 9L)));
     }
@@ -316,7 +322,8 @@ public abstract class TopologySourceContract {
                 boolean done = false;
                 while (!done) {
                     Revision current = source.current();
-                    CompletionStage<Revision> stage = source.propose(current.version(), current.then(current.topology().plus(node)), "test");
+                    CompletionStage<Revision> stage = source.propose(
+                            current.version(), current.then(current.topology().plus(node)), "test");
                     eventually(() -> stage.toCompletableFuture().isDone());
                     done = !stage.toCompletableFuture().isCompletedExceptionally();
                 }
@@ -342,9 +349,11 @@ public abstract class TopologySourceContract {
     void onlyNewOwnersRaiseTheEpoch() throws Exception {
         TopologySource source = source(at(7));
         Revision moved = published(source.propose(7, at(7).then(at(8).topology()), "new address"));
-        assertThat(another().current()).isEqualTo(Revision.of(8, at(8).topology().withEpoch(7)));
+        assertThat(another().current())
+                .isEqualTo(Revision.of(8, at(8).topology().withEpoch(7)));
         Topology more = moved.topology().plus(Node.of("c"));
-        assertThat(refused(source.propose(8, Revision.of(9, more.withEpoch(7)), "add"))).hasMessageContaining("epoch 8 or more");
+        assertThat(refused(source.propose(8, Revision.of(9, more.withEpoch(7)), "add")))
+                .hasMessageContaining("epoch 8 or more");
         assertThat(published(source.propose(8, moved.then(more), "add"))).isEqualTo(Revision.of(9, more.withEpoch(8)));
     }
 
@@ -361,7 +370,8 @@ public abstract class TopologySourceContract {
         store(TopologyDocument.write(at(10), DocumentFormat.YAML));
         List<HistoryEntry> history = another().history();
         assertThat(history).extracting(HistoryEntry::revision).containsExactly(at(7), at(8), at(10));
-        assertThat(history).extracting(HistoryEntry::command)
+        assertThat(history)
+                .extracting(HistoryEntry::command)
                 .containsExactly("written by hand", "plan -t zk://h/p --address c=redis://h:1", "written by hand");
         assertThat(history.get(1).when()).isPresent();
         assertThat(history.get(1).who()).startsWith(System.getProperty("user.name"));

@@ -2,9 +2,9 @@ package dev.clockwise.bench.limits;
 
 import dev.clockwise.testkit.IdleClients;
 import dev.clockwise.testkit.ProcessMemory;
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SlowReaders;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

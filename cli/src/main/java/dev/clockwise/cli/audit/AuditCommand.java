@@ -42,10 +42,17 @@ import picocli.CommandLine.Option;
 public final class AuditCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Option(names = {"-t", "--topology"}, required = true, paramLabel = "FILE", description = "The topology that the routers serve: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+    @Option(
+            names = {"-t", "--topology"},
+            required = true,
+            paramLabel = "FILE",
+            description = "The topology that the routers serve: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
     private TopologyName name = TopologyName.UNSET;
 
-    @Option(names = "--budget", paramLabel = "KEYS", description = "Look at about so many keys on each server (default 1000000).")
+    @Option(
+            names = "--budget",
+            paramLabel = "KEYS",
+            description = "Look at about so many keys on each server (default 1000000).")
     private String budget = "1000000";
 
     @Option(names = "--remove", description = "Delete the stray keys, after asking.")
@@ -79,15 +86,15 @@ public final class AuditCommand implements Callable<Integer> {
         Topology topology = revision.topology();
         TopologyOptions.requireActive(topology);
         Placement placement = TopologyOptions.place(terminal, topology);
-        try (Audit audit = Phase.of(terminal, "walking the nodes", () -> Audit.walk(revision, placement, most, trust::addTo))) {
+        try (Audit audit =
+                Phase.of(terminal, "walking the nodes", () -> Audit.walk(revision, placement, most, trust::addTo))) {
             AuditReport report = new AuditReport(name.toString(), topology.epoch(), most, audit.counts());
             if (!json) {
                 terminal.printEvenUnread(() -> AuditText.print(report, terminal));
             }
             report.problems().forEach(terminal::warn);
-            Removal.Outcome outcome = remove && report.stray() > 0
-                    ? remove(audit, revision, report)
-                    : new Removal.Outcome(0, 0, null);
+            Removal.Outcome outcome =
+                    remove && report.stray() > 0 ? remove(audit, revision, report) : new Removal.Outcome(0, 0, null);
             return finish(report, outcome);
         }
     }
@@ -101,7 +108,8 @@ public final class AuditCommand implements Callable<Integer> {
         }
         Path file = name.file();
         if (remove && file != null && Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new Fault("--remove needs a regular file (was " + file + "): name the one that the routers serve; nothing was removed");
+            throw new Fault("--remove needs a regular file (was " + file
+                    + "): name the one that the routers serve; nothing was removed");
         }
     }
 
@@ -114,7 +122,10 @@ public final class AuditCommand implements Callable<Integer> {
     /** An edit by hand may leave the version as it was, so the whole document is compared. */
     private static boolean holds(Store store, Revision revision) {
         try {
-            return store.read().filter(found -> TopologyDocument.parseRevision(found.bytes(), store.name()).equals(revision)).isPresent();
+            return store.read()
+                    .filter(found -> TopologyDocument.parseRevision(found.bytes(), store.name())
+                            .equals(revision))
+                    .isPresent();
         } catch (DocumentException e) {
             return false;
         }
@@ -136,7 +147,8 @@ public final class AuditCommand implements Callable<Integer> {
             terminal.printEvenUnread(() -> AuditText.printRemoval(report, outcome, terminal));
         }
         if (outcome.stopped() != null) {
-            throw new Fault(outcome.stopped() + "; " + Wording.plural(outcome.removed(), "key was", "keys were") + " removed before that");
+            throw new Fault(outcome.stopped() + "; " + Wording.plural(outcome.removed(), "key was", "keys were")
+                    + " removed before that");
         }
         if (!report.problems().isEmpty()) {
             return Exit.FAULT;

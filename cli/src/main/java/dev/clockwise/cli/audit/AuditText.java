@@ -26,11 +26,13 @@ final class AuditText {
         }
         table.print(terminal);
         terminal.line();
-        terminal.line(Styled.bold(Wording.plural(report.stray(), "stray key") + " among " + Wording.plural(report.seen(), "key") + " (counted)"));
+        terminal.line(Styled.bold(Wording.plural(report.stray(), "stray key") + " among "
+                + Wording.plural(report.seen(), "key") + " (counted)"));
         if (!report.isComplete()) {
-            terminal.line("Not all keys were seen: " + (report.problems().isEmpty()
-                    ? "raise --budget (was " + Wording.plural(report.budget(), "key") + " on each server)."
-                    : Wording.plural(report.problems().size(), "server") + " could not be read."));
+            terminal.line("Not all keys were seen: "
+                    + (report.problems().isEmpty()
+                            ? "raise --budget (was " + Wording.plural(report.budget(), "key") + " on each server)."
+                            : Wording.plural(report.problems().size(), "server") + " could not be read."));
         }
         if (report.stray() > 0) {
             terminal.line("A stray key lies where its owner is not. A later change can bring its old value back.");
@@ -45,7 +47,8 @@ final class AuditText {
     static void printRemoval(AuditReport report, Removal.Outcome outcome, Terminal terminal) {
         terminal.line(Styled.bold("Removed " + Wording.plural(outcome.removed(), "key") + "."));
         if (outcome.gone() < report.stray()) {
-            terminal.line(Wording.plural(report.stray() - outcome.gone(), "stray key stays", "stray keys stay") + ": run the audit again later.");
+            terminal.line(Wording.plural(report.stray() - outcome.gone(), "stray key stays", "stray keys stay")
+                    + ": run the audit again later.");
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.clockwise.cli.log;
 
-import java.util.concurrent.Executor;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -9,6 +8,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /** Writes events to a stream, each on a line, as many as the rate allows. Safe for any thread. */

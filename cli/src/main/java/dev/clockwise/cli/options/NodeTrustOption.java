@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 /** {@code --nodes-ca}: which nodes with TLS a verb trusts. */
 public final class NodeTrustOption {
 
-    @Option(names = "--nodes-ca", paramLabel = "FILE", description = "Trust nodes with TLS by these certificates (PEM).")
+    @Option(
+            names = "--nodes-ca",
+            paramLabel = "FILE",
+            description = "Trust nodes with TLS by these certificates (PEM).")
     private @Nullable Path authorities;
 
     /** The options with these certificates, if some were given. */

@@ -22,7 +22,10 @@ final class ApplyOptions {
                             + " it meanwhile. No key is copied.")
     private boolean apply;
 
-    @Option(names = "--force", description = "Apply even if keys move between nodes that did not change, an address is missing or wrong, or a move is under way.")
+    @Option(
+            names = "--force",
+            description =
+                    "Apply even if keys move between nodes that did not change, an address is missing or wrong, or a move is under way.")
     private boolean force;
 
     boolean isGiven() {
@@ -47,8 +50,7 @@ final class ApplyOptions {
         }
         Path file = origin.file();
         if (file != null && !Files.isRegularFile(file)) {
-            throw refused("--apply needs a regular file (was " + file
-                    + "): name one, or use --save FILE");
+            throw refused("--apply needs a regular file (was " + file + "): name one, or use --save FILE");
         }
         if (after.topology().nodes().stream().noneMatch(Node::isActive)) {
             throw refused("--apply needs a node with a weight above 0 (none would be left): keep one, or add one");

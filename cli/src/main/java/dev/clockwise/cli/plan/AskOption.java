@@ -29,25 +29,36 @@ public final class AskOption {
             names = "--ask",
             paramLabel = "NODES",
             defaultValue = "${CLOCKWISE_ASK:-all}",
-            description = "Which Redis nodes may be asked for old values of keys that they gain: all, loopback or none (default: the variable CLOCKWISE_ASK, or all).")
+            description =
+                    "Which Redis nodes may be asked for old values of keys that they gain: all, loopback or none (default: the variable CLOCKWISE_ASK, or all).")
     private String which = "all";
 
     /** Asks the nodes that this option allows. */
     public OldValues oldValues(Movement movement, long version) {
         if (!List.of("all", "loopback", "none").contains(which)) {
-            throw new Fault("--ask must be all, loopback or none (was " + Wording.quoted(which) + "): give one of them; nothing was written");
+            throw new Fault("--ask must be all, loopback or none (was " + Wording.quoted(which)
+                    + "): give one of them; nothing was written");
         }
-        List<Node> gaining = movement.flows().stream().map(Flow::to).distinct().filter(this::mayAsk).toList();
+        List<Node> gaining = movement.flows().stream()
+                .map(Flow::to)
+                .distinct()
+                .filter(this::mayAsk)
+                .toList();
         // Plain sockets come first: a plan for nodes that are out of reach need not start the router's machinery.
         Map<Node, CompletableFuture<Boolean>> knocks = new LinkedHashMap<>();
         gaining.stream().limit(MOST_NODES).forEach(node -> knocks.put(node, knock(NodeAddress.of(node))));
         knocks.values().removeIf(knock -> !knock.join());
-        OldValues old = knocks.isEmpty() ? OldValues.NONE : OldValues.ask(List.copyOf(knocks.keySet()), movement.before(), movement.after(), version);
-        return new OldValues(old.found(), gaining.stream()
-                .filter(node -> !knocks.containsKey(node) || old.unchecked().contains(node.id()))
-                .map(Node::id)
-                .sorted(Node.ID_ORDER)
-                .toList());
+        OldValues old = knocks.isEmpty()
+                ? OldValues.NONE
+                : OldValues.ask(List.copyOf(knocks.keySet()), movement.before(), movement.after(), version);
+        return new OldValues(
+                old.found(),
+                gaining.stream()
+                        .filter(node ->
+                                !knocks.containsKey(node) || old.unchecked().contains(node.id()))
+                        .map(Node::id)
+                        .sorted(Node.ID_ORDER)
+                        .toList());
     }
 
     private boolean mayAsk(Node node) {
@@ -67,7 +78,8 @@ public final class AskOption {
         if (LOOPBACK.matcher(address.host()).matches()) {
             return CompletableFuture.completedFuture(listens(address));
         }
-        return CompletableFuture.supplyAsync(() -> listens(address), task -> new Thread(task, "clockwise-knock").start())
+        return CompletableFuture.supplyAsync(
+                        () -> listens(address), task -> new Thread(task, "clockwise-knock").start())
                 .completeOnTimeout(false, KNOCK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -84,9 +96,10 @@ public final class AskOption {
     public static void tell(OldValues old, boolean applied, Terminal terminal) {
         old.found().forEach(each -> terminal.warn("warning: " + each.sentence()));
         if (!old.found().isEmpty()) {
-            terminal.tell(applied
-                    ? "note: the change is applied, so these values are served: docs/audit.md tells what to do"
-                    : "note: before the change, run clockwise audit --remove, and empty a server that joins (docs/audit.md)");
+            terminal.tell(
+                    applied
+                            ? "note: the change is applied, so these values are served: docs/audit.md tells what to do"
+                            : "note: before the change, run clockwise audit --remove, and empty a server that joins (docs/audit.md)");
         }
         if (!old.unchecked().isEmpty()) {
             terminal.tell("note: could not check " + Wording.list(old.unchecked(), 3) + " for old values");

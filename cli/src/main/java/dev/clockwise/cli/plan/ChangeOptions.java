@@ -44,7 +44,8 @@ final class ChangeOptions {
     @Option(
             names = ADDRESS,
             paramLabel = "ID=ADDRESS",
-            description = "A node, added or known, whose address is set; it moves no key. With the address embedded, up starts a server for it.")
+            description =
+                    "A node, added or known, whose address is set; it moves no key. With the address embedded, up starts a server for it.")
     private List<String> addresses = List.of();
 
     /** Whether no option was given. */

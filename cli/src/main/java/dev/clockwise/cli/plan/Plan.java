@@ -31,11 +31,16 @@ public final class Plan {
     }
 
     /** Works the plan out, and asks for old values at the nodes that gain keys. */
-    public static Plan of(NamedTopology before, NamedTopology after, BiFunction<Movement, Long, OldValues> ask, Terminal terminal) {
+    public static Plan of(
+            NamedTopology before, NamedTopology after, BiFunction<Movement, Long, OldValues> ask, Terminal terminal) {
         return Phase.of(terminal, "working out the movement", () -> {
             Movement movement = movement(Placement.of(before.topology()), Placement.of(after.topology()));
             PlanAnalysis analysis = new PlanAnalysis(movement, null, new TopologyChanges(before, after).report(false));
-            return new Plan(analysis.report(before, after, after.topology().replicas(), ask.apply(movement, before.revision().version())));
+            return new Plan(analysis.report(
+                    before,
+                    after,
+                    after.topology().replicas(),
+                    ask.apply(movement, before.revision().version())));
         });
     }
 
@@ -61,9 +66,11 @@ public final class Plan {
     /** What changes and how much moves, in a few lines. */
     public List<String> summary() {
         List<String> lines = new ArrayList<>(report.changes().sentences());
-        lines.add(report.flows().isEmpty()
-                ? "no key changed its owner"
-                : Wording.percent(report.moved().share()) + " of keys changed their owner (" + report.method() + ")");
+        lines.add(
+                report.flows().isEmpty()
+                        ? "no key changed its owner"
+                        : Wording.percent(report.moved().share()) + " of keys changed their owner (" + report.method()
+                                + ")");
         return lines;
     }
 

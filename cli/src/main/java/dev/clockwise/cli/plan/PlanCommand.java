@@ -139,11 +139,20 @@ public final class PlanCommand implements Callable<Integer> {
             Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
-            OldValues old = Phase.of(terminal, "asking the nodes", () -> ask.oldValues(movement, before.revision().version()));
-            PlanReport report = Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
+            OldValues old = Phase.of(
+                    terminal,
+                    "asking the nodes",
+                    () -> ask.oldValues(movement, before.revision().version()));
+            PlanReport report =
+                    Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
             writeDrafts(files, report, movement, after.revision());
             if (apply.allows(report)) {
-                apply.apply(Objects.requireNonNull(origin()), before.revision(), after.revision(), Publisher.command(spec), written::add);
+                apply.apply(
+                        Objects.requireNonNull(origin()),
+                        before.revision(),
+                        after.revision(),
+                        Publisher.command(spec),
+                        written::add);
             }
             files.commit();
             wrote(cold, Wording.plural(counts == null ? 0 : counts.moved(), "cold key"));

@@ -1,6 +1,5 @@
 package dev.clockwise.cli.plan;
 
-import java.util.regex.Pattern;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.cli.options.NamedTopology;
@@ -19,6 +18,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -53,22 +53,23 @@ public final class Publisher {
     }
 
     private static boolean holds(Revision present, Topology wanted) {
-        return present.state() == Revision.State.PLAIN && wanted.withEpoch(present.topology().epoch()).equals(present.topology());
+        return present.state() == Revision.State.PLAIN
+                && wanted.withEpoch(present.topology().epoch()).equals(present.topology());
     }
 
     /** Refuses to end a move by accident. */
     public static void requirePlain(Revision present, boolean force) {
         if (!force && present.state() != Revision.State.PLAIN) {
-            throw new Fault("a move is under way (version " + present.version() + " is " + present.state().word()
-                    + "): wait for its end, or add --force to cancel it; nothing was written");
+            throw new Fault("a move is under way (version " + present.version() + " is "
+                    + present.state().word() + "): wait for its end, or add --force to cancel it; nothing was written");
         }
     }
 
     /** Refuses a document with a move, because nobody would carry it out. */
     public static void requireNoMoveIn(NamedTopology prepared) {
         if (prepared.revision().state() != Revision.State.PLAIN) {
-            throw new Fault(prepared.name() + " must have the state plain (was " + prepared.revision().state().word()
-                    + "): remove state, next and deadline; nothing was written");
+            throw new Fault(prepared.name() + " must have the state plain (was "
+                    + prepared.revision().state().word() + "): remove state, next and deadline; nothing was written");
         }
     }
 
@@ -77,7 +78,8 @@ public final class Publisher {
         if (prepared.version() - 1 != present.version() && !holds(present, prepared.topology())) {
             throw new Fault(document + " must have version " + (present.version() + 1) + " to follow " + name + " (was "
                     + prepared.version() + ")" + changesSince(prepared.version() - 1)
-                    + "; make a new draft, or use topology apply --over " + present.version() + " if it undoes no newer change; nothing was written");
+                    + "; make a new draft, or use topology apply --over " + present.version()
+                    + " if it undoes no newer change; nothing was written");
         }
     }
 
@@ -114,7 +116,10 @@ public final class Publisher {
         } catch (CompletionException e) {
             throw e.getCause() instanceof VersionConflictException
                     ? conflict(expected)
-                    : new Fault(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+                    : new Fault(
+                            String.valueOf(
+                                    Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+                            e);
         }
     }
 
@@ -128,15 +133,25 @@ public final class Publisher {
     /** Such as {@code ; version 5 by ana@ops-1: c joined}, for the latest versions. */
     private String changesSince(long version) {
         long first = Math.max(version, source.current().version() - LISTED);
-        StringBuilder text = new StringBuilder(first > version ? "; clockwise topology history tells more than these" : "");
+        StringBuilder text =
+                new StringBuilder(first > version ? "; clockwise topology history tells more than these" : "");
         NamedTopology previous = null;
         for (HistoryEntry entry : source.history(first, Long.MAX_VALUE)) {
             NamedTopology each = NamedTopology.byVersion(entry.revision());
             if (entry.version() > first) {
                 String what = previous == null
                         ? entry.command()
-                        : Wording.list(new TopologyChanges(previous, each).report(false).sentences(), LISTED);
-                text.append("; ").append(each.name()).append(" by ").append(entry.who()).append(": ").append(what);
+                        : Wording.list(
+                                new TopologyChanges(previous, each)
+                                        .report(false)
+                                        .sentences(),
+                                LISTED);
+                text.append("; ")
+                        .append(each.name())
+                        .append(" by ")
+                        .append(entry.who())
+                        .append(": ")
+                        .append(what);
             }
             previous = each;
         }
@@ -147,7 +162,8 @@ public final class Publisher {
     private static void replaceFile(Path file, long version, Runnable proposal, Consumer<String> done) {
         FileStore.refuseConfigMap(file);
         if (!Files.isRegularFile(file) || !Files.isWritable(file)) {
-            throw new Fault("a change needs a regular file that you may write (was " + file + "): check its rights; nothing was written");
+            throw new Fault("a change needs a regular file that you may write (was " + file
+                    + "): check its rights; nothing was written");
         }
         try {
             String owners = owners(file);
@@ -164,10 +180,14 @@ public final class Publisher {
                 done.accept("note: the new file has no comments; the old text is in " + copy);
             }
             if (!owners(file).equals(owners)) {
-                done.accept("note: the file now belongs to " + owners(file) + " (was " + owners + "): check that your routers can read it");
+                done.accept("note: the file now belongs to " + owners(file) + " (was " + owners
+                        + "): check that your routers can read it");
             }
         } catch (IOException e) {
-            throw new Fault("could not use the folder of " + file + " (" + e.getMessage() + "): check its rights and free space", e);
+            throw new Fault(
+                    "could not use the folder of " + file + " (" + e.getMessage()
+                            + "): check its rights and free space",
+                    e);
         }
     }
 

@@ -8,12 +8,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code clockwise topology apply}. */
-@Command(name = "apply",
+@Command(
+        name = "apply",
         description = {
             "Publishes a document as the next version, or as the first of an empty store.",
             "The document must have the next version, so that it undoes no change that you have not seen. Both show --save and plan --save write it so. For any other document use --over. No key is copied."
         },
-        footer = {"  clockwise topology apply -t zk://zk-1/cache next.yaml", "  clockwise topology apply -t zk://zk-1/cache from-git.yaml --over 7"})
+        footer = {
+            "  clockwise topology apply -t zk://zk-1/cache next.yaml",
+            "  clockwise topology apply -t zk://zk-1/cache from-git.yaml --over 7"
+        })
 final class ApplyCommand extends ChangeCommand {
 
     @Parameters(paramLabel = "FILE", description = "The topology document.")

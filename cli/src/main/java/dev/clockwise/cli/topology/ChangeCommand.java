@@ -1,8 +1,8 @@
 package dev.clockwise.cli.topology;
 
-import dev.clockwise.cli.plan.Addresses;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyOptions;
+import dev.clockwise.cli.plan.Addresses;
 import dev.clockwise.cli.plan.AskOption;
 import dev.clockwise.cli.plan.Plan;
 import dev.clockwise.cli.plan.Publisher;
@@ -26,10 +26,16 @@ abstract class ChangeCommand extends StoreCommand {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--over", paramLabel = "VERSION", description = "The version that you have seen and want to replace. Any other is left alone.")
+    @Option(
+            names = "--over",
+            paramLabel = "VERSION",
+            description = "The version that you have seen and want to replace. Any other is left alone.")
     private @Nullable Long over;
 
-    @Option(names = "--force", description = "Go on even if keys move between nodes that did not change, an address is missing or wrong, a move is under way, or the content of the store is corrupt.")
+    @Option(
+            names = "--force",
+            description =
+                    "Go on even if keys move between nodes that did not change, an address is missing or wrong, a move is under way, or the content of the store is corrupt.")
     private boolean force;
 
     @Mixin
@@ -53,7 +59,9 @@ abstract class ChangeCommand extends StoreCommand {
         NamedTopology wanted = wanted(versions);
         TopologyOptions.requireActive(wanted.topology());
         Addresses.requireFitFor(store, wanted.topology());
-        ChangeReport report = versions.problem() != null && over == null ? create(versions, wanted) : replace(versions.source(), wanted);
+        ChangeReport report = versions.problem() != null && over == null
+                ? create(versions, wanted)
+                : replace(versions.source(), wanted);
         try {
             print(report);
         } catch (Fault e) {
@@ -65,15 +73,22 @@ abstract class ChangeCommand extends StoreCommand {
 
     private ChangeReport create(Versions versions, NamedTopology wanted) {
         show(() -> {
-            terminal.line(Styled.bold(store.toString()), " has no topology now. It is to get ", Styled.bold(wanted.name()), ":");
+            terminal.line(
+                    Styled.bold(store.toString()),
+                    " has no topology now. It is to get ",
+                    Styled.bold(wanted.name()),
+                    ":");
             ShowReport.printTopology(wanted.topology(), terminal);
         });
         // The routers still serve the last good version, so keys move from there.
-        Plan plan = versions.lastRecorded().map(last -> showPlan(last, wanted.name(), last.then(wanted.topology()))).orElse(null);
+        Plan plan = versions.lastRecorded()
+                .map(last -> showPlan(last, wanted.name(), last.then(wanted.topology())))
+                .orElse(null);
         if (!(plan == null ? consents() : accepts(plan))) {
             return new ChangeReport(plan, null, List.of());
         }
-        Revision first = versions.create(Revision.of(wanted.revision().version(), wanted.topology()), Publisher.command(spec), force);
+        Revision first = versions.create(
+                Revision.of(wanted.revision().version(), wanted.topology()), Publisher.command(spec), force);
         return new ChangeReport(plan, first.version(), List.of(Publisher.applied(store, first)));
     }
 
@@ -98,7 +113,8 @@ abstract class ChangeCommand extends StoreCommand {
         List<String> notes = new ArrayList<>();
         publisher.publish(present, next, Publisher.command(spec), notes::add);
         if (isDraft() && wanted.revision().version() > next.version()) {
-            notes.add("note: to raise only the version to " + wanted.revision().version() + ", add --over " + present.version());
+            notes.add("note: to raise only the version to " + wanted.revision().version() + ", add --over "
+                    + present.version());
         }
         return new ChangeReport(plan, next.version(), notes);
     }
@@ -125,7 +141,8 @@ abstract class ChangeCommand extends StoreCommand {
         if (warning != null) {
             terminal.warn(warning);
             if (!force) {
-                terminal.warn("not applied because of this warning: add --force to accept it; " + store + " is unchanged");
+                terminal.warn(
+                        "not applied because of this warning: add --force to accept it; " + store + " is unchanged");
                 return false;
             }
         }

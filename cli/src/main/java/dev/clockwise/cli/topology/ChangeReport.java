@@ -22,7 +22,9 @@ record ChangeReport(@Nullable Plan plan, @Nullable Long version, List<String> no
 
     @Override
     public void write(Json json) {
-        writePlan(plan, json.flag("applied", version != null).count("version", version).array("notes", notes, json::text));
+        writePlan(
+                plan,
+                json.flag("applied", version != null).count("version", version).array("notes", notes, json::text));
     }
 
     static void writePlan(@Nullable Plan plan, Json json) {

@@ -14,11 +14,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code clockwise topology history}. */
-@Command(name = "history", description = "Lists the versions: when, who, by which command, and what moved.",
+@Command(
+        name = "history",
+        description = "Lists the versions: when, who, by which command, and what moved.",
         footer = "  clockwise topology history -t zk://zk-1/cache --last 3")
 final class HistoryCommand extends StoreCommand {
 
-    @Option(names = "--last", paramLabel = "N", description = "Only the newest N versions (default: all that the store keeps).")
+    @Option(
+            names = "--last",
+            paramLabel = "N",
+            description = "Only the newest N versions (default: all that the store keeps).")
     private @Nullable String last;
 
     HistoryCommand(Terminal terminal) {
@@ -31,7 +36,10 @@ final class HistoryCommand extends StoreCommand {
         List<HistoryEntry> entries = versions.history();
         List<HistoryReport.Step> steps = new ArrayList<>();
         for (int i = Math.max(0, entries.size() - most); i < entries.size(); i++) {
-            steps.add(i == 0 ? new HistoryReport.Step(entries.get(i), null, null) : step(entries.get(i - 1), entries.get(i)));
+            steps.add(
+                    i == 0
+                            ? new HistoryReport.Step(entries.get(i), null, null)
+                            : step(entries.get(i - 1), entries.get(i)));
         }
         print(new HistoryReport(steps));
         DocumentException problem = versions.problem();
@@ -42,7 +50,8 @@ final class HistoryCommand extends StoreCommand {
     }
 
     private HistoryReport.Step step(HistoryEntry previous, HistoryEntry entry) {
-        Plan plan = Plan.of(NamedTopology.byVersion(previous.revision()), NamedTopology.byVersion(entry.revision()), terminal);
+        Plan plan = Plan.of(
+                NamedTopology.byVersion(previous.revision()), NamedTopology.byVersion(entry.revision()), terminal);
         return new HistoryReport.Step(entry, previous.version(), plan);
     }
 }

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 record HistoryReport(List<Step> steps) implements Report {
 
     /** A version, the one that the history has before it, and the plan between them. The oldest has neither. */
-    record Step(HistoryEntry entry, @Nullable Long previous, @Nullable Plan plan) {}
+    record Step(
+            HistoryEntry entry,
+            @Nullable Long previous,
+            @Nullable Plan plan) {}
 
     @Override
     public void print(Terminal terminal) {
@@ -26,7 +29,10 @@ record HistoryReport(List<Step> steps) implements Report {
                 terminal.line("  compared with version " + step.previous() + ", as the history has none between them:");
             }
             if (step.plan() == null) {
-                terminal.line("  " + Wording.plural(step.entry().revision().topology().nodes().size(), "node") + "; the history begins here");
+                terminal.line("  "
+                        + Wording.plural(
+                                step.entry().revision().topology().nodes().size(), "node")
+                        + "; the history begins here");
             } else {
                 step.plan().summary().forEach(line -> terminal.line("  " + line));
             }
@@ -35,21 +41,29 @@ record HistoryReport(List<Step> steps) implements Report {
 
     static void printHead(HistoryEntry entry, Terminal terminal) {
         Revision revision = entry.revision();
-        terminal.line(Styled.bold("version " + entry.version()),
-                entry.when().map(when -> "  " + when.truncatedTo(ChronoUnit.SECONDS) + "  " + entry.who()).orElse(""));
+        terminal.line(
+                Styled.bold("version " + entry.version()),
+                entry.when()
+                        .map(when -> "  " + when.truncatedTo(ChronoUnit.SECONDS) + "  " + entry.who())
+                        .orElse(""));
         terminal.line("  ", Styled.dim(entry.command()));
         if (revision.state() != Revision.State.PLAIN) {
-            terminal.line("  state: " + revision.state().word() + revision.deadline().map(end -> " until " + end).orElse(""));
+            terminal.line("  state: " + revision.state().word()
+                    + revision.deadline().map(end -> " until " + end).orElse(""));
         }
     }
 
     @Override
     public void write(Json json) {
-        json.array("versions", steps, step -> json.object(() -> {
-            writeHead(step.entry(), json);
-            json.number("epoch", step.entry().revision().topology().epoch()).count("previous", step.previous());
-            ChangeReport.writePlan(step.plan(), json);
-        }));
+        json.array(
+                "versions",
+                steps,
+                step -> json.object(() -> {
+                    writeHead(step.entry(), json);
+                    json.number("epoch", step.entry().revision().topology().epoch())
+                            .count("previous", step.previous());
+                    ChangeReport.writePlan(step.plan(), json);
+                }));
     }
 
     static void writeHead(HistoryEntry entry, Json json) {
@@ -58,6 +72,8 @@ record HistoryReport(List<Step> steps) implements Report {
                 .text("who", entry.who())
                 .text("command", entry.command())
                 .text("state", entry.revision().state().word())
-                .text("deadline", entry.revision().deadline().map(Instant::toString).orElse(null));
+                .text(
+                        "deadline",
+                        entry.revision().deadline().map(Instant::toString).orElse(null));
     }
 }

@@ -7,9 +7,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code clockwise topology rollback}. */
-@Command(name = "rollback",
-        description = {"Publishes the topology of an old version as a new version.", "It shows the plan and asks first. No key is copied."},
-        footer = {"  clockwise topology rollback -t zk://zk-1/cache 4", "  clockwise topology rollback -t zk://zk-1/cache 4 --over 7 --yes"})
+@Command(
+        name = "rollback",
+        description = {
+            "Publishes the topology of an old version as a new version.",
+            "It shows the plan and asks first. No key is copied."
+        },
+        footer = {
+            "  clockwise topology rollback -t zk://zk-1/cache 4",
+            "  clockwise topology rollback -t zk://zk-1/cache 4 --over 7 --yes"
+        })
 final class RollbackCommand extends ChangeCommand {
 
     @Parameters(paramLabel = "VERSION", description = "A version in the history.")
@@ -35,7 +42,10 @@ final class RollbackCommand extends ChangeCommand {
     @Override
     boolean consents() {
         // With --json nobody has seen the plan yet.
-        if (yes || (terminal.typed() && !json && terminal.confirms("Go back to the topology of version " + version + "?"))) {
+        if (yes
+                || (terminal.typed()
+                        && !json
+                        && terminal.confirms("Go back to the topology of version " + version + "?"))) {
             return true;
         }
         terminal.warn("not applied: add --yes to accept this plan; " + store + " is unchanged");

@@ -10,8 +10,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code clockwise topology routers}. */
-@Command(name = "routers", description = "Asks the Redis nodes which routers serve, since when, at which version.",
-        footer = {"  clockwise topology routers -t zk://zk-1/cache", "", "Exit code 1 where no router is seen, or one is not at the present version; 2 where a node could not be asked."})
+@Command(
+        name = "routers",
+        description = "Asks the Redis nodes which routers serve, since when, at which version.",
+        footer = {
+            "  clockwise topology routers -t zk://zk-1/cache",
+            "",
+            "Exit code 1 where no router is seen, or one is not at the present version; 2 where a node could not be asked."
+        })
 final class RoutersCommand extends StoreCommand {
 
     @Mixin

@@ -14,12 +14,16 @@ record RoutersReport(String name, long version, Routers found) implements Report
 
     /** So many routers serve the present version. */
     long current() {
-        return found.seen().stream().filter(router -> router.state() == Routers.State.CURRENT).count();
+        return found.seen().stream()
+                .filter(router -> router.state() == Routers.State.CURRENT)
+                .count();
     }
 
     @Override
     public void print(Terminal terminal) {
-        terminal.line(Styled.bold(name), " is at version " + version + "; " + Wording.plural(found.answered(), "node") + " answered");
+        terminal.line(
+                Styled.bold(name),
+                " is at version " + version + "; " + Wording.plural(found.answered(), "node") + " answered");
         if (found.seen().isEmpty()) {
             terminal.line("No router was seen.");
             return;
@@ -27,23 +31,33 @@ record RoutersReport(String name, long version, Routers found) implements Report
         terminal.line();
         Table table = new Table("ROUTER", "HOST", "CONNECTED SINCE", ">NODES", ">VERSION", "STATE");
         for (Routers.Seen router : found.seen()) {
-            table.row(router.name(), router.host(), router.since().toString(), Wording.count(router.nodes()), Objects.toString(router.version(), "-"), word(router));
+            table.row(
+                    router.name(),
+                    router.host(),
+                    router.since().toString(),
+                    Wording.count(router.nodes()),
+                    Objects.toString(router.version(), "-"),
+                    word(router));
         }
         table.print(terminal);
         terminal.line();
-        terminal.line("At version " + version + ": " + current() + " of " + Wording.plural(found.seen().size(), "router") + ".");
+        terminal.line("At version " + version + ": " + current() + " of "
+                + Wording.plural(found.seen().size(), "router") + ".");
     }
 
     @Override
     public void write(Json json) {
         json.number("version", version)
                 .number("answered", found.answered())
-                .array("routers", found.seen(), router -> json.object(() -> json.text("name", router.name())
-                        .text("host", router.host())
-                        .text("since", router.since().toString())
-                        .number("nodes", router.nodes())
-                        .count("version", router.version())
-                        .text("state", word(router))))
+                .array(
+                        "routers",
+                        found.seen(),
+                        router -> json.object(() -> json.text("name", router.name())
+                                .text("host", router.host())
+                                .text("since", router.since().toString())
+                                .number("nodes", router.nodes())
+                                .count("version", router.version())
+                                .text("state", word(router))))
                 .array("problems", found.problems(), json::text);
     }
 

@@ -16,11 +16,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code clockwise topology show}. */
-@Command(name = "show", description = "Prints the present version and its nodes, without passwords.",
+@Command(
+        name = "show",
+        description = "Prints the present version and its nodes, without passwords.",
         footer = "  clockwise topology show -t zk://zk-1/cache --save next.yaml")
 final class ShowCommand extends StoreCommand {
 
-    @Option(names = "--save", paramLabel = "FILE", description = "Write the whole topology with the next version, to edit and apply it.")
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            description = "Write the whole topology with the next version, to edit and apply it.")
     private @Nullable Path save;
 
     ShowCommand(Terminal terminal) {
@@ -36,10 +41,12 @@ final class ShowCommand extends StoreCommand {
         if (save != null) {
             Revision draft = present.revision().then(present.revision().topology());
             try (OutputFiles files = new OutputFiles(store.files(), Map.of("--save", save), List.of("--save"))) {
-                Objects.requireNonNull(files.of("--save")).write(TopologyDocument.write(draft, OutputFiles.formatOf(save)));
+                Objects.requireNonNull(files.of("--save"))
+                        .write(TopologyDocument.write(draft, OutputFiles.formatOf(save)));
                 files.commit();
             }
-            terminal.tell("wrote a draft of version " + draft.version() + " to " + save + ": edit it, then use clockwise topology apply");
+            terminal.tell("wrote a draft of version " + draft.version() + " to " + save
+                    + ": edit it, then use clockwise topology apply");
         }
         return Exit.FINE;
     }

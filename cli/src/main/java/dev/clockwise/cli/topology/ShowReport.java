@@ -33,12 +33,18 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
 
     static void printTopology(Topology topology, Terminal terminal) {
         List<String> options = TopologyDocument.options(topology.rule());
-        terminal.line("epoch " + topology.epoch() + ", " + Wording.plural(topology.nodes().size(), "node") + ", placement " + topology.rule().type()
+        terminal.line("epoch " + topology.epoch() + ", "
+                + Wording.plural(topology.nodes().size(), "node") + ", placement "
+                + topology.rule().type()
                 + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")")
                 + (topology.replicas() > 1 ? ", " + Wording.copies(topology.replicas()) : ""));
         Table table = new Table("NODE", ">WEIGHT", "ZONE", "ADDRESS");
         for (Node node : topology.nodes()) {
-            table.row(node.id(), node.weight().toPlainString(), Objects.requireNonNullElse(node.zone(), "-"), Objects.requireNonNullElse(PublicAddress.of(node), "-"));
+            table.row(
+                    node.id(),
+                    node.weight().toPlainString(),
+                    Objects.requireNonNullElse(node.zone(), "-"),
+                    Objects.requireNonNullElse(PublicAddress.of(node), "-"));
         }
         table.print(terminal);
     }
@@ -47,7 +53,10 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
     public void write(Json json) {
         HistoryReport.writeHead(entry, json);
         writeTopology(entry.revision().topology(), json);
-        entry.revision().next().ifPresentOrElse(next -> json.object("next", () -> writeTopology(next, json)), () -> json.nothing("next"));
+        entry.revision()
+                .next()
+                .ifPresentOrElse(
+                        next -> json.object("next", () -> writeTopology(next, json)), () -> json.nothing("next"));
     }
 
     private static void writeTopology(Topology topology, Json json) {
@@ -56,9 +65,12 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 .array("options", TopologyDocument.options(topology.rule()), json::text)
                 .number("replicas", topology.replicas())
                 .text("placementFingerprint", topology.placementFingerprint().toString())
-                .array("nodes", topology.nodes(), node -> json.object(() -> json.node("id", node)
-                        .weight("weight", node.weight())
-                        .text("zone", node.zone())
-                        .text("address", PublicAddress.of(node))));
+                .array(
+                        "nodes",
+                        topology.nodes(),
+                        node -> json.object(() -> json.node("id", node)
+                                .weight("weight", node.weight())
+                                .text("zone", node.zone())
+                                .text("address", PublicAddress.of(node))));
     }
 }

@@ -12,7 +12,11 @@ abstract class StoreCommand implements Callable<Integer> {
 
     final Terminal terminal;
 
-    @Option(names = {"-t", "--topology"}, required = true, paramLabel = "STORE", description = "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+    @Option(
+            names = {"-t", "--topology"},
+            required = true,
+            paramLabel = "STORE",
+            description = "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
     TopologyName store = TopologyName.UNSET;
 
     @Option(names = "--json", description = "One JSON document.")

@@ -10,7 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code clockwise topology diff}. */
-@Command(name = "diff", description = "Prints what changes and moves between two versions.",
+@Command(
+        name = "diff",
+        description = "Prints what changes and moves between two versions.",
         footer = {"  clockwise topology diff -t zk://zk-1/cache 4 7", "", "Exit code 1 where they differ."})
 final class VersionDiffCommand extends StoreCommand {
 
@@ -31,11 +33,13 @@ final class VersionDiffCommand extends StoreCommand {
         Plan plan = Plan.of(NamedTopology.byVersion(before), NamedTopology.byVersion(after), terminal);
         boolean sameMove = before.state() == after.state() && before.next().equals(after.next());
         print(new VersionDiff(plan, before.state(), after.state(), sameMove));
-        boolean sameTopology = before.topology().withEpoch(after.topology().epoch()).equals(after.topology());
+        boolean sameTopology =
+                before.topology().withEpoch(after.topology().epoch()).equals(after.topology());
         return sameMove && sameTopology ? Exit.FINE : Exit.FOUND;
     }
 
-    private record VersionDiff(Plan plan, Revision.State before, Revision.State after, boolean sameMove) implements Report {
+    private record VersionDiff(Plan plan, Revision.State before, Revision.State after, boolean sameMove)
+            implements Report {
         @Override
         public void print(Terminal terminal) {
             plan.print(terminal);

@@ -1,6 +1,5 @@
 package dev.clockwise.cli.topology;
 
-import java.util.Optional;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.HistoryEntry;
@@ -15,6 +14,7 @@ import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a store holds. Its history can be read even if the document is corrupt or gone: then it is needed most. */
@@ -37,7 +37,8 @@ final class Versions implements AutoCloseable {
     }
 
     /** Why the store has no topology; null if it has one. */
-    @Nullable DocumentException problem() {
+    @Nullable
+    DocumentException problem() {
         return problem;
     }
 
@@ -70,8 +71,9 @@ final class Versions implements AutoCloseable {
             }
         }
         List<HistoryEntry> all = history();
-        throw new Fault("the history of " + name + " has no version " + version + " (its oldest is " + all.get(0).version()
-                + ", its newest " + all.get(all.size() - 1).version() + "): choose one from clockwise topology history");
+        throw new Fault("the history of " + name + " has no version " + version + " (its oldest is "
+                + all.get(0).version() + ", its newest "
+                + all.get(all.size() - 1).version() + "): choose one from clockwise topology history");
     }
 
     /** The newest revision in the history of a store that has no topology. */
@@ -82,13 +84,16 @@ final class Versions implements AutoCloseable {
     }
 
     private static Optional<Revision> lastRecorded(Store store) {
-        return StoreSource.recorded(store).stream().reduce((older, newer) -> newer).map(HistoryEntry::revision);
+        return StoreSource.recorded(store).stream()
+                .reduce((older, newer) -> newer)
+                .map(HistoryEntry::revision);
     }
 
     /** Publishes where no topology is. The epoch goes on from the history, if there is one. */
     Revision create(Revision first, String command, boolean overCorrupt) {
         try (Store store = Stores.open(name.withSecrets())) {
-            Revision next = lastRecorded(store).map(last -> last.then(first.topology())).orElse(first);
+            Revision next =
+                    lastRecorded(store).map(last -> last.then(first.topology())).orElse(first);
             return StoreSource.create(store, first.withTopology(next.topology()), command, overCorrupt);
         } catch (VersionConflictException | StoreException e) {
             throw new Fault(String.valueOf(e.getMessage()), e);

@@ -1,9 +1,9 @@
 package dev.clockwise.cli.up;
 
-import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.node.NodeAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,17 +47,22 @@ final class EmbeddedServers implements AutoCloseable {
      * has in {@code served}. Every other node gets a new, empty one.
      */
     Topology withAddresses(Topology wanted, Topology served) throws IOException, InterruptedException {
-        long count = wanted.nodes().stream().filter(node -> wants(node) || has(node)).count();
+        long count =
+                wanted.nodes().stream().filter(node -> wants(node) || has(node)).count();
         if (count > MOST) {
-            throw new IOException("at most " + MOST + " nodes may be embedded (was " + count + "): give the others an address");
+            throw new IOException(
+                    "at most " + MOST + " nodes may be embedded (was " + count + "): give the others an address");
         }
-        if (byAddress.size() + wanted.nodes().stream().filter(EmbeddedServers::wants).count() > MOST) {
+        if (byAddress.size()
+                        + wanted.nodes().stream().filter(EmbeddedServers::wants).count()
+                > MOST) {
             keepOnlyThoseOf(wanted, served);
         }
         List<Node> nodes = new ArrayList<>();
         for (Node node : wanted.nodes()) {
             if (wants(node)) {
-                String before = served.node(node.id()).map(EmbeddedServers::address).orElse("");
+                String before =
+                        served.node(node.id()).map(EmbeddedServers::address).orElse("");
                 nodes.add(node.withAddress(runs(before) ? before : start()));
             } else {
                 nodes.add(node);
@@ -68,11 +73,17 @@ final class EmbeddedServers implements AutoCloseable {
 
     /** The topology after this one, with the word in place of the address of each of these servers. */
     Topology withWords(Topology topology) {
-        return after(topology, topology.nodes().stream().map(node -> has(node) ? node.withAddress(WORD) : node).toList());
+        return after(
+                topology,
+                topology.nodes().stream()
+                        .map(node -> has(node) ? node.withAddress(WORD) : node)
+                        .toList());
     }
 
     private static Topology after(Topology topology, List<Node> nodes) {
-        return Topology.of(topology.rule(), nodes).withReplicas(topology.replicas()).withEpoch(topology.nextEpoch());
+        return Topology.of(topology.rule(), nodes)
+                .withReplicas(topology.replicas())
+                .withEpoch(topology.nextEpoch());
     }
 
     private boolean runs(String address) {

@@ -66,12 +66,17 @@ final class EmbeddingSource implements TopologySource {
 
     /** The source of any name. Only a file may have embedded nodes, because other machines read a store. */
     static TopologySource named(String name) {
-        return Stores.isFile(name) ? open(Path.of(name)) : RouterSources.builder(name).check(EmbeddingSource::requireShared).open();
+        return Stores.isFile(name)
+                ? open(Path.of(name))
+                : RouterSources.builder(name)
+                        .check(EmbeddingSource::requireShared)
+                        .open();
     }
 
     private static void requireShared(Revision revision) {
         if (EmbeddedServers.areWantedBy(revision.topology())) {
-            throw new IllegalArgumentException("the address embedded works only in a file: give each node a redis://HOST:PORT");
+            throw new IllegalArgumentException(
+                    "the address embedded works only in a file: give each node a redis://HOST:PORT");
         }
         Fleet.requireServable(revision);
     }
@@ -83,7 +88,8 @@ final class EmbeddingSource implements TopologySource {
 
     /** Whether a source has started the server of any of its nodes. */
     static boolean hasServers(TopologySource source) {
-        return source instanceof EmbeddingSource own && source.current().topology().nodes().stream().anyMatch(own::started);
+        return source instanceof EmbeddingSource own
+                && source.current().topology().nodes().stream().anyMatch(own::started);
     }
 
     private void found(Revision revision) {
@@ -127,22 +133,28 @@ final class EmbeddingSource implements TopologySource {
     /** Compare-and-set. If somebody else was faster, {@code file} has their topology afterwards. */
     private void replace(Revision before, Topology after) throws IOException {
         FileStore.refuseConfigMap(path);
-        Revision next = before.withTopology(after.withEpoch(before.topology().epoch())).withVersion(before.then(after).version());
+        Revision next = before.withTopology(after.withEpoch(before.topology().epoch()))
+                .withVersion(before.then(after).version());
         if (!Files.isRegularFile(path) || !Files.isWritable(path) || !Files.isWritable(path.resolveSibling("."))) {
-            throw new IOException("up must write their addresses to the file: make it and its folder writable, or serve a copy");
+            throw new IOException(
+                    "up must write their addresses to the file: make it and its folder writable, or serve a copy");
         }
         Path copy = CommentedCopy.of(path, before.version());
         try {
-            file.propose(before.version(), next, "clockwise up (embedded nodes)", NoActiveNode.ALLOWED).toCompletableFuture().join();
+            file.propose(before.version(), next, "clockwise up (embedded nodes)", NoActiveNode.ALLOWED)
+                    .toCompletableFuture()
+                    .join();
             if (copy != null) {
-                LOG.info("{} was rewritten for its embedded nodes, without comments; the old text is in {}", path, copy);
+                LOG.info(
+                        "{} was rewritten for its embedded nodes, without comments; the old text is in {}", path, copy);
             }
         } catch (CompletionException e) {
             if (copy != null) {
                 Files.delete(copy);
             }
             if (!(e.getCause() instanceof VersionConflictException)) {
-                throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+                throw new IOException(
+                        Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
             }
         }
     }
@@ -198,7 +210,8 @@ final class EmbeddingSource implements TopologySource {
     }
 
     @Override
-    public CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
+    public CompletionStage<Revision> propose(
+            long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
         return file.propose(expectedVersion, next, command, noActiveNode);
     }
 
@@ -206,12 +219,18 @@ final class EmbeddingSource implements TopologySource {
     public synchronized void close() {
         closed = true;
         served.close();
-        try (servers; file) {
-            for (Revision now = file.current(); now.topology().nodes().stream().anyMatch(servers::has); now = file.current()) {
+        try (servers;
+                file) {
+            for (Revision now = file.current();
+                    now.topology().nodes().stream().anyMatch(servers::has);
+                    now = file.current()) {
                 replace(now, servers.withWords(now.topology()));
             }
         } catch (IOException e) {
-            LOG.warn("{} still names servers that have ended ({}): set their addresses to embedded again", path, e.getMessage());
+            LOG.warn(
+                    "{} still names servers that have ended ({}): set their addresses to embedded again",
+                    path,
+                    e.getMessage());
         }
     }
 }

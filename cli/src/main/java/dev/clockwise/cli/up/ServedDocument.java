@@ -1,6 +1,5 @@
 package dev.clockwise.cli.up;
 
-import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
@@ -12,6 +11,7 @@ import dev.clockwise.server.Server;
 import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.Cluster;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.topology.text.Wording;
@@ -68,7 +68,9 @@ final class ServedDocument {
                                     .map(Server.RunningCluster::listener)
                                     .toList(),
                             Version.NUMBER),
- server.clusters().stream().map(Server.RunningCluster::source).anyMatch(EmbeddingSource::hasServers));
+                    server.clusters().stream()
+                            .map(Server.RunningCluster::source)
+                            .anyMatch(EmbeddingSource::hasServers));
         } catch (IOException e) {
             throw new Fault(e.getMessage() + " (admin of " + file + "), or admin: off; nothing was started", e);
         }

@@ -171,12 +171,14 @@ public final class UpCommand implements Callable<Integer> {
         return Exit.FINE;
     }
 
-    private static @Nullable Admin admin(@Nullable AdminOptions options, RedisListener listener, TopologySource source) {
+    private static @Nullable Admin admin(
+            @Nullable AdminOptions options, RedisListener listener, TopologySource source) {
         if (options == null) {
             return null;
         }
         try {
-            return Admin.start(options, Served.by(List.of(listener), Version.NUMBER), EmbeddingSource.hasServers(source));
+            return Admin.start(
+                    options, Served.by(List.of(listener), Version.NUMBER), EmbeddingSource.hasServers(source));
         } catch (IOException e) {
             throw new Fault(e.getMessage() + " (--admin-port 0), or --admin-port off; nothing was started", e);
         }
@@ -194,28 +196,36 @@ public final class UpCommand implements Callable<Integer> {
     private @Nullable DemoTopology inside() throws IOException {
         return topology.namesNodes()
                 ? null
-                : new DemoTopology(embedded == null ? NODES : Numbers.whole("--embedded", embedded, 1, EmbeddedServers.MOST, "4"));
+                : new DemoTopology(
+                        embedded == null ? NODES : Numbers.whole("--embedded", embedded, 1, EmbeddedServers.MOST, "4"));
     }
 
     private TopologySource source(@Nullable DemoTopology inside) {
-        TopologyName name = inside == null ? topology.name() : new TopologyName(inside.file().toString());
+        TopologyName name = inside == null
+                ? topology.name()
+                : new TopologyName(inside.file().toString());
         if (name == null) {
             return new FixedTopologySource(topology.readInlineTagged(terminal));
         }
         return EmbeddingSource.named(name.withSecrets());
     }
 
-    private void tell(RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside) throws IOException, InterruptedException {
+    private void tell(
+            RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside)
+            throws IOException, InterruptedException {
         Topology now = source.current().topology();
         int at = listener.address().getPort();
         terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
                 + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", epoch " + now.epoch());
         for (Node node : now.nodes()) {
             terminal.line("  " + Wording.id(node) + " at " + shownAddress(node)
-                    + (source instanceof EmbeddingSource own && own.started(node) ? ", embedded " + RedisBinary.chosen() : ""));
+                    + (source instanceof EmbeddingSource own && own.started(node)
+                            ? ", embedded " + RedisBinary.chosen()
+                            : ""));
         }
         if (inside != null) {
-            terminal.line("topology in " + inside.file() + ": edit it, raise its epoch and any version, and it is adopted");
+            terminal.line(
+                    "topology in " + inside.file() + ": edit it, raise its epoch and any version, and it is adopted");
         }
         if (admin != null) {
             terminal.line(adminLine(admin, ""));

@@ -21,7 +21,9 @@ class FleetLogTest {
 
     @Test
     void twoIdsWithOneAddressAreTold() {
-        assertThat(logOf(Node.of("a").withAddress("redis://:secret@Host"), Node.of("b").withAddress("host:6379")))
+        assertThat(logOf(
+                        Node.of("a").withAddress("redis://:secret@Host"),
+                        Node.of("b").withAddress("host:6379")))
                 .contains("WARN", "one address, host:6379")
                 .doesNotContain("secret");
         assertThat(logOf(Node.of("host:1"), Node.of("host:2"))).doesNotContain("WARN");

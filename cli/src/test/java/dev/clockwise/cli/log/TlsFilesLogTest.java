@@ -31,7 +31,10 @@ class TlsFilesLogTest {
                 Logs.start(new PrintStream(out, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime)) {
             Files.delete(key);
             refreshThrice(tls);
-            assertThat(lines(logs, out)).singleElement().asString().contains("tls.key cannot be read (NoSuchFileException)");
+            assertThat(lines(logs, out))
+                    .singleElement()
+                    .asString()
+                    .contains("tls.key cannot be read (NoSuchFileException)");
 
             put("other.key", "tls.key");
             refreshThrice(tls);

@@ -51,7 +51,9 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     private static String ask(Topology topology, String id, String command) throws IOException {
-        try (Talk talk = new Talk(URI.create(String.valueOf(topology.node(id).orElseThrow().address())).getPort())) {
+        try (Talk talk = new Talk(
+                URI.create(String.valueOf(topology.node(id).orElseThrow().address()))
+                        .getPort())) {
             return talk.ask(command).strip();
         }
     }
@@ -78,10 +80,15 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     void aChangeJustBeforeTheEndIsNotLost() throws Exception {
         Path file = write(1, 1);
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
-            Files.writeString(file, "clockwise: 1\nepoch: 9\nnodes: [{ id: n1, address: '"
-                    + source.current().topology().nodes().get(0).address() + "' }, { id: other, address: 'h:1' }]");
+            Files.writeString(
+                    file,
+                    "clockwise: 1\nepoch: 9\nnodes: [{ id: n1, address: '"
+                            + source.current().topology().nodes().get(0).address()
+                            + "' }, { id: other, address: 'h:1' }]");
         }
-        assertThat(TopologyDocument.read(file).nodes()).extracting(Node::address).containsExactly("embedded", "h:1");
+        assertThat(TopologyDocument.read(file).nodes())
+                .extracting(Node::address)
+                .containsExactly("embedded", "h:1");
     }
 
     @Test
@@ -91,7 +98,9 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             Topology first = told.take();
             assertThat(ask(first, "n1", "INCR k")).isEqualTo(":1");
             assertThat(ask(first, "n2", "INCR k")).isEqualTo(":1");
-            source.propose(source.current().version(), source.current().then(first.minus("n2")), "test").toCompletableFuture().get();
+            source.propose(source.current().version(), source.current().then(first.minus("n2")), "test")
+                    .toCompletableFuture()
+                    .get();
             assertThat(told.take().nodes()).hasSize(2);
             String pid = ask(first, "n3", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
             ProcessHandle third = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
@@ -105,7 +114,9 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             assertThat(ask(next, "n1", "INCR k")).isEqualTo(":2");
             assertThat(ask(next, "n2", "INCR k")).isEqualTo(":1");
             assertThat(ask(next, "n3", "INCR k")).isEqualTo(":1");
-            assertThat(ask(first, "n2", "INCR k")).as("the server of a node that left").isEqualTo(":2");
+            assertThat(ask(first, "n2", "INCR k"))
+                    .as("the server of a node that left")
+                    .isEqualTo(":2");
         }
     }
 
@@ -129,10 +140,13 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         long before = ProcessHandle.current().children().count();
         try (EmbeddedServers servers = new EmbeddedServers()) {
             Topology wanted = TopologyDocument.read(write(1, 64));
-            Topology served = Topology.of(servers.withAddresses(wanted, wanted).nodes().get(0));
+            Topology served =
+                    Topology.of(servers.withAddresses(wanted, wanted).nodes().get(0));
             Topology next = servers.withAddresses(served.plus(Node.of("new").withAddress("embedded")), served);
             assertThat(ask(next, "n1", "PING")).isEqualTo("+PONG");
-            assertThat(ProcessHandle.current().children().count()).as("two servers, and perhaps the guard of the binary").isLessThanOrEqualTo(before + 3);
+            assertThat(ProcessHandle.current().children().count())
+                    .as("two servers, and perhaps the guard of the binary")
+                    .isLessThanOrEqualTo(before + 3);
         }
     }
 }

@@ -1,11 +1,12 @@
 package dev.clockwise.router.channels;
 
-import java.util.ArrayDeque;
-import java.util.concurrent.CompletableFuture;
-import java.nio.charset.StandardCharsets;
-import io.netty.buffer.ByteBuf;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.Planner;
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+
 /**
  * Keeps the order of a channel's messages while it changes its node. A message from the new node waits for a PING to the old
  * node: all that was published there earlier arrives before the PONG. Used in one event loop.
@@ -33,7 +34,8 @@ final class Handover {
             return false;
         }
         String channel = message.channel(bytes);
-        SubscriberConnection old = hub.feedOf(Planner.channelOwner(before, channel.getBytes(StandardCharsets.ISO_8859_1)));
+        SubscriberConnection old =
+                hub.feedOf(Planner.channelOwner(before, channel.getBytes(StandardCharsets.ISO_8859_1)));
         if (old == from || SubscriptionHub.isOfNodes(channel)) {
             return false;
         }

@@ -23,7 +23,6 @@ final class PendingSubscribe {
 
     private final Set<Topic> held = new LinkedHashSet<>();
 
-
     private boolean over;
 
     PendingSubscribe(Subscriptions subscriptions, PendingReply pending) {
@@ -44,14 +43,17 @@ final class PendingSubscribe {
                 return;
             }
         }
- CompletableFuture<?> unused = Stages.all(held.stream().map(Topic::whenReady).toList()).thenRun(this::confirm); }
+        CompletableFuture<?> unused =
+                Stages.all(held.stream().map(Topic::whenReady).toList()).thenRun(this::confirm);
+    }
 
-    private void confirm() { if (over) {
+    private void confirm() {
+        if (over) {
             return;
         }
         over = true;
         if (!subscriptions.isClosed()) {
-            
+
             pending.complete(subscriptions.protocol().write(out -> {
                 for (Topic topic : topics) {
                     subscriptions.add(topic);

@@ -67,8 +67,6 @@ final class SubscriberConnection implements PushListener {
         return Ask.send(connection, Ask.bytes(command), topic.name().getBytes(StandardCharsets.ISO_8859_1));
     }
 
-
-
     @Override
     public boolean pushed(ByteBuf bytes) {
         Message message = Message.of(bytes);
@@ -113,6 +111,4 @@ final class SubscriberConnection implements PushListener {
         CompletableFuture<?> unused = ping();
         checkLater();
     }
-
-
 }

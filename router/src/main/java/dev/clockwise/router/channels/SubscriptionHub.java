@@ -1,6 +1,5 @@
 package dev.clockwise.router.channels;
 
-import org.jspecify.annotations.Nullable;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +39,6 @@ public final class SubscriptionHub implements TableWatcher {
      */
     private static final long LEAVE_AFTER_SECONDS = 10;
 
-
-
-
-
     private final FleetLoop loop;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
     private final Map<Endpoint, SubscriberConnection> feeds = new HashMap<>();
@@ -51,7 +47,7 @@ public final class SubscriptionHub implements TableWatcher {
     private int changes;
 
     /** The hub of one event loop. */
- public SubscriptionHub(FleetLoop loop) {
+    public SubscriptionHub(FleetLoop loop) {
         this.loop = loop;
         for (Topic.Kind kind : Topic.Kind.values()) {
             topics.put(kind, new HashMap<>());
@@ -106,8 +102,7 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Whether nodes send its messages themselves, each those of its own keys. */
     private static boolean isOfNodes(Topic topic) {
-        return topic.kind() == Topic.Kind.CHANNEL
-                && isOfNodes(topic.name());
+        return topic.kind() == Topic.Kind.CHANNEL && isOfNodes(topic.name());
     }
 
     static boolean isOfNodes(String channel) {
@@ -145,15 +140,14 @@ public final class SubscriptionHub implements TableWatcher {
         all().forEach(topic -> place(now, topic));
     }
 
-
-
     /** Runs something once what was sent to a node by an older topology has arrived. */
     void later(Runnable leave) {
         Future<?> unused = loop.loop().schedule(leave, LEAVE_AFTER_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The connection to a node, if there is one. */
-    @Nullable SubscriberConnection feedOf(Node node) {
+    @Nullable
+    SubscriberConnection feedOf(Node node) {
         return feeds.get(Endpoint.of(node));
     }
 

@@ -41,7 +41,7 @@ public final class Subscriptions {
     private static final int TOPIC_OVERHEAD = 512;
 
     private final ClientSession session;
- private final Supplier<RedisProtocol> protocol;
+    private final Supplier<RedisProtocol> protocol;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
     private long bytes;
     private boolean slow;
@@ -62,9 +62,12 @@ public final class Subscriptions {
     }
 
     /** Serves SUBSCRIBE, UNSUBSCRIBE, or one of their forms for patterns and shards. */
-    public void serve(SubscriptionHub hub, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+    public void serve(
+            SubscriptionHub hub, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
         session.awaitReplies();
-        List<String> names = IntStream.range(1, request.arguments()).mapToObj(i -> request.argument(i).toString(StandardCharsets.ISO_8859_1)).toList();
+        List<String> names = IntStream.range(1, request.arguments())
+                .mapToObj(i -> request.argument(i).toString(StandardCharsets.ISO_8859_1))
+                .toList();
         for (Topic.Kind kind : Topic.Kind.values()) {
             if (spec.name().equals(kind.subscribe())) {
                 new PendingSubscribe(this, pending).start(hub, table, kind, names);
@@ -84,8 +87,6 @@ public final class Subscriptions {
                 ? of(kind).size()
                 : of(Topic.Kind.CHANNEL).size() + of(Topic.Kind.PATTERN).size();
     }
-
-
 
     /** Listens to a topic, from now on. */
     void add(Topic topic) {
@@ -120,10 +121,10 @@ public final class Subscriptions {
         topics.values().forEach(each -> all.addAll(each.values()));
         topics.clear();
         bytes = 0;
-        CompletableFuture<?> unused = Stages.all(all.stream().map(topic -> topic.remove(this)).toList()).whenComplete((done, problem) -> then.run());
+        CompletableFuture<?> unused = Stages.all(
+                        all.stream().map(topic -> topic.remove(this)).toList())
+                .whenComplete((done, problem) -> then.run());
     }
-
-
 
     /**
      * Something was missed or will be, so that the client is to begin anew: it is closed, at once if it does not take
@@ -150,7 +151,9 @@ public final class Subscriptions {
     }
 
     /** About how many bytes its topics hold. */
-    public long bytes() { return bytes; }
+    public long bytes() {
+        return bytes;
+    }
 
     /** Whether the client listens to anything. */
     public boolean areAny() {

@@ -47,7 +47,6 @@ final class Topic {
     static final class Place {
         private boolean confirmed;
         private boolean home = true;
-
     }
 
     private final SubscriptionHub hub;
@@ -139,7 +138,8 @@ final class Topic {
         for (SubscriberConnection feed : homes) {
             if (!over && !places.containsKey(feed)) {
                 Place place = new Place();
-                places.put(feed, place); CompletableFuture<?> unused = feed.join(this, place);
+                places.put(feed, place);
+                CompletableFuture<?> unused = feed.join(this, place);
             }
         }
         settle();
@@ -153,12 +153,12 @@ final class Topic {
         Place place = new Place();
         place.home = false;
         places.put(feed, place);
-        return feed.join(this,place);
+        return feed.join(this, place);
     }
 
     void confirmed(Place place) {
         place.confirmed = true;
-        
+
         settle();
     }
 
@@ -166,7 +166,9 @@ final class Topic {
         if (over || !isReady()) {
             return;
         }
-        CompletableFuture<Void> awaited = ready; ready = new CompletableFuture<>(); awaited.complete(null);
+        CompletableFuture<Void> awaited = ready;
+        ready = new CompletableFuture<>();
+        awaited.complete(null);
         if (!leavingLater && places.values().stream().anyMatch(place -> !place.home)) {
             leavingLater = true;
             hub.later(this::leaveOthers);
@@ -197,7 +199,7 @@ final class Topic {
 
     /** A node has refused it, or could not be asked. */
     void failed(SubscriberConnection feed, Place place, String error, boolean lost) {
-        
+
         if (places.remove(feed, place)) {
             feed.forget(this);
             if (place.home) {
@@ -223,7 +225,7 @@ final class Topic {
         }
         over = true;
         hub.forget(this);
-        
+
         List<SubscriberConnection> left = List.copyOf(places.keySet());
         places.clear();
         return Stages.all(left.stream().map(feed -> feed.leave(this)).toList());

@@ -9,12 +9,12 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.DuplexChannel;
-import java.util.concurrent.TimeUnit;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
     private final Channel channel;
     private final Outgoing outgoing;
     private final C session;
- private boolean heard;
+    private boolean heard;
 
     /** A client that has just come. {@code open} makes its session, which gives its replies to this. */
     public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, C> open) {
@@ -53,12 +53,17 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         }
         session.loop().memory().evict();
-        session.received((ByteBuf) message); }
+        session.received((ByteBuf) message);
+    }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            if (session.isClosed()) { close(); } else { session.inputEnded(); }
+            if (session.isClosed()) {
+                close();
+            } else {
+                session.inputEnded();
+            }
         }
     }
 
@@ -66,7 +71,9 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable()) {
             session.resume();
-        } else { session.paused(); }
+        } else {
+            session.paused();
+        }
     }
 
     @Override

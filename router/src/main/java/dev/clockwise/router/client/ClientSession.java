@@ -1,15 +1,15 @@
 package dev.clockwise.router.client;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.Pieces;
-import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One client, whatever it speaks. Its replies leave in the order of its requests, whichever nodes they come from. A
@@ -51,7 +51,7 @@ public abstract class ClientSession {
     private boolean serving;
     private boolean resting;
     private boolean inputEnded;
- private boolean ending;
+    private boolean ending;
     private boolean closed;
     private @Nullable NodeConnection unwritable;
 
@@ -120,7 +120,9 @@ public abstract class ClientSession {
     ByteBuf admit(ByteBuf reply) {
         int bytes = reply.readableBytes();
         // Room stays for one more reply on its way. Else a client would be evicted for its own next reply.
-        if (bytes < Memory.STEP || (heldBytes() + bytes + Pieces.READ <= memory.bound() - memory.largestReply() && reserveReply(bytes))) {
+        if (bytes < Memory.STEP
+                || (heldBytes() + bytes + Pieces.READ <= memory.bound() - memory.largestReply()
+                        && reserveReply(bytes))) {
             return reply;
         }
         reply.release();
@@ -134,13 +136,15 @@ public abstract class ClientSession {
     /** Closes a client that holds too much. It is told why, unless its unread replies are the burden. */
     protected final void evict() {
         long held = heldBytes();
-        String why = "holds " + held + " bytes, and the router has no more room (one client may hold " + memory.share() + ", all together " + memory.bound() + ")";
+        String why = "holds " + held + " bytes, and the router has no more room (one client may hold " + memory.share()
+                + ", all together " + memory.bound() + ")";
         LOG.warn("client {} at {} is closed: it {}", id, sink.remoteAddress(), why);
         boolean told = !closed && sink.unread() <= held / 2;
         Failure.Kind kind = inFlight == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
         close();
         if (told) {
-            sink.reply(error(kind.code() + " this client " + why + ": it is closed; send less before you read the replies, or raise -Xmx"));
+            sink.reply(error(kind.code() + " this client " + why
+                    + ": it is closed; send less before you read the replies, or raise -Xmx"));
             sink.linger();
         } else {
             sink.abort();
@@ -189,15 +193,25 @@ public abstract class ClientSession {
             serving = false;
         }
         count();
-        if (closed) { return; }
-        
-        if (inputEnded && !isFull()) { end(); }
- sink.read(!isFull() || (stalled && !ending));
+        if (closed) {
+            return;
+        }
+
+        if (inputEnded && !isFull()) {
+            end();
+        }
+        sink.read(!isFull() || (stalled && !ending));
     }
 
     /** Whether no more requests may be served now. */
     protected final boolean isFull() {
-        return ending || closed || resting || barrier || inFlight >= window.size() || unwritable != null || !sink.isWritable();
+        return ending
+                || closed
+                || resting
+                || barrier
+                || inFlight >= window.size()
+                || unwritable != null
+                || !sink.isWritable();
     }
 
     /** Serves no more requests for so many nanoseconds. */
@@ -218,7 +232,8 @@ public abstract class ClientSession {
     }
 
     /** Sends a call for this client. If the node does not take it at once, no more requests are read until it does. */
-    public void send(NodeConnection connection, Call call) { connection.send(call);
+    public void send(NodeConnection connection, Call call) {
+        connection.send(call);
         if (unwritable == null && !connection.isWritable()) {
             unwritable = connection;
             connection.whenWritable(() -> {
@@ -279,10 +294,11 @@ public abstract class ClientSession {
                 sink.reply(reply);
             }
             inFlight--;
-            
+
             head = head.next;
         }
-        first = head; barrier &= head != null;
+        first = head;
+        barrier &= head != null;
         last = head == null ? null : last;
     }
 

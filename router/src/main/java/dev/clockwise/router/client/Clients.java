@@ -20,12 +20,12 @@ public final class Clients<C extends ClientSession> {
     }
 
     /** A client has come. */
- public void add(C session) {
+    public void add(C session) {
         sessions.put(session.id(), session);
     }
 
     /** A client is gone. */
- public void remove(C session) {
+    public void remove(C session) {
         sessions.remove(session.id());
     }
 

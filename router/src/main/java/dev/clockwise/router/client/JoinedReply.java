@@ -1,8 +1,8 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.node.Pieces;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,6 @@ public final class JoinedReply {
     public Call call(int number, ByteBuf frame, boolean repeatable) {
         return new Call(frame, repeatable) {
 
-
             @Override
             protected void answered(ByteBuf reply) {
                 put(number, reply);
@@ -55,10 +54,12 @@ public final class JoinedReply {
             }
 
             @Override
- protected Object sender() { return pending.session(); }
+            protected Object sender() {
+                return pending.session();
+            }
 
-@Override
- protected boolean isAbandoned() {
+            @Override
+            protected boolean isAbandoned() {
                 return pending.session().isClosed();
             }
         };

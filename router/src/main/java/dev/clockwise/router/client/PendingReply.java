@@ -2,7 +2,6 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
-
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +11,6 @@ public final class PendingReply {
     /** What a client gets where a node's reply makes no sense. */
     public static final String NO_SUCH_REPLY =
             "ERR a node's reply is not one that Redis gives to this command: nobody knows whether it was done";
-
-    
 
     private final ClientSession session;
     private @Nullable ByteBuf reply;
@@ -30,7 +27,7 @@ public final class PendingReply {
 
     /** The reply, which this owns from now on. */
     public void complete(ByteBuf bytes) {
-        
+
         if (session.isClosed()) {
             bytes.release();
             return;
@@ -56,8 +53,6 @@ public final class PendingReply {
         complete(bytes);
     }
 
-    
-
     /** An error as the reply. */
     public void error(String text) {
         if (!session.isClosed()) {
@@ -81,8 +76,6 @@ public final class PendingReply {
             drop = null;
         }
     }
-
-
 
     /** Whether it has its reply. */
     boolean isComplete() {

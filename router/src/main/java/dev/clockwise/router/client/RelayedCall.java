@@ -9,16 +9,11 @@ public class RelayedCall extends Call {
 
     private final PendingReply pending;
 
-
     /** A call that owns its frame. Only a read is repeatable. */
     public RelayedCall(PendingReply pending, ByteBuf frame, boolean repeatable) {
         super(frame, repeatable);
         this.pending = pending;
     }
-
-
-
-
 
     @Override
     protected void answered(ByteBuf reply) {
@@ -31,10 +26,12 @@ public class RelayedCall extends Call {
     }
 
     @Override
- protected Object sender() { return pending.session(); }
+    protected Object sender() {
+        return pending.session();
+    }
 
-@Override
- protected boolean isAbandoned() {
+    @Override
+    protected boolean isAbandoned() {
         return pending.session().isClosed();
     }
 }

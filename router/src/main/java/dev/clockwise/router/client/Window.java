@@ -1,6 +1,5 @@
 package dev.clockwise.router.client;
 
-
 /**
  * How many requests of a client may be in flight: as many as replies of the size that it usually gets fit into {@value
  * #BUDGET} bytes, so that one who asks for much and does not read it holds little. Used in one event loop.

@@ -48,7 +48,8 @@ public final class ConnectionPool {
         if (idle.isEmpty()) {
             loop.after(IDLE_NANOS, this::sweep);
         }
-        idle.computeIfAbsent(new Kind(Endpoint.of(connection.node()), connection.protocol()), kind -> new ArrayDeque<>())
+        idle.computeIfAbsent(
+                        new Kind(Endpoint.of(connection.node()), connection.protocol()), kind -> new ArrayDeque<>())
                 .addLast(new Idle(connection, loop.nanoTime()));
     }
 

@@ -1,8 +1,8 @@
 package dev.clockwise.router.fleet;
 
-import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.NodeAddress;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -61,14 +61,17 @@ public final class EventLoops implements Environment, AutoCloseable {
     private final boolean epoll;
     private final Memory memory;
     private final Descriptors descriptors;
- private final AddressResolverGroup<InetSocketAddress> names;
+    private final AddressResolverGroup<InetSocketAddress> names;
 
     private EventLoops(EventLoopGroup group, boolean epoll, Descriptors descriptors, Memory memory) {
         this.memory = memory;
         this.descriptors = descriptors;
         this.group = group;
         this.epoll = epoll;
- this.names = new DnsAddressResolverGroup(new DnsNameResolverBuilder().datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class).ttl(0, NAMES_SECONDS).negativeTtl(0));
+        this.names = new DnsAddressResolverGroup(new DnsNameResolverBuilder()
+                .datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class)
+                .ttl(0, NAMES_SECONDS)
+                .negativeTtl(0));
     }
 
     /**
@@ -85,7 +88,10 @@ public final class EventLoops implements Environment, AutoCloseable {
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new EventLoops(
-                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers), epoll, descriptors, memory);
+                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers),
+                epoll,
+                descriptors,
+                memory);
     }
 
     @Override
@@ -94,7 +100,9 @@ public final class EventLoops implements Environment, AutoCloseable {
     }
 
     @Override
-    public Memory memory() { return memory; }
+    public Memory memory() {
+        return memory;
+    }
 
     /** The loops, as Netty has them. */
     public EventLoopGroup group() {
@@ -117,7 +125,10 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     @Override
     public ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler) {
-        return new Bootstrap().group(loop).channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class).resolver(names)
+        return new Bootstrap()
+                .group(loop)
+                .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
+                .resolver(names)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
@@ -147,11 +158,10 @@ public final class EventLoops implements Environment, AutoCloseable {
         }
     }
 
-
-
     /** Ends them, with all channels that they have, and waits for it. */
     @Override
-    public void close() { names.close();
+    public void close() {
+        names.close();
         Future<?> unused =
                 group.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }

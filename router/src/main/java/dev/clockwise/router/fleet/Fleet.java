@@ -1,7 +1,7 @@
 package dev.clockwise.router.fleet;
 
-import dev.clockwise.router.node.Dialer;
 import dev.clockwise.Node;
+import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeProtocol;
@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fleet implements AutoCloseable {
 
-
-
     private final FleetOptions options;
     private final Map<EventLoop, FleetLoop> loops = new LinkedHashMap<>();
 
@@ -45,18 +43,24 @@ public final class Fleet implements AutoCloseable {
     /** Why the source has no good document now. It may come and go while a refusal stays. */
     private volatile @Nullable RuntimeException sourceProblem;
 
-    private Fleet(TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options, Readmission readmission) {
+    private Fleet(
+            TopologySource source,
+            Environment environment,
+            NodeProtocol protocol,
+            FleetOptions options,
+            Readmission readmission) {
         this.options = options;
         Revision first = source.current();
         requireServable(first);
-        
+
         state = new FleetState(
                 first,
                 options,
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)));
         Dialer.Shared dialing = new Dialer.Shared(() -> source.readNewest().thenApply(Revision::version));
         for (EventLoop loop : environment.loops()) {
- loops.put(loop, new FleetLoop(environment, loop, protocol, options.nodes(), dialing, state, loops.isEmpty()));
+            loops.put(
+                    loop, new FleetLoop(environment, loop, protocol, options.nodes(), dialing, state, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
         checks = new HealthChecks(loops.values().iterator().next(), state, options.checks());
@@ -69,7 +73,8 @@ public final class Fleet implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a node of the topology has no address
      */
-    public static Fleet start(TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options) {
+    public static Fleet start(
+            TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options) {
         return new Fleet(source, environment, protocol, options, Readmission.AT_ONCE);
     }
 
@@ -78,7 +83,12 @@ public final class Fleet implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a node of the topology has no address
      */
-    public static Fleet start(TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options, Readmission readmission) {
+    public static Fleet start(
+            TopologySource source,
+            Environment environment,
+            NodeProtocol protocol,
+            FleetOptions options,
+            Readmission readmission) {
         return new Fleet(source, environment, protocol, options, readmission);
     }
 
@@ -137,8 +147,6 @@ public final class Fleet implements AutoCloseable {
         });
     }
 
-
-
     /** What is known now. */
     public RoutingTable table() {
         return state.table();
@@ -162,8 +170,9 @@ public final class Fleet implements AutoCloseable {
      */
     public static void requireServable(Revision revision) {
         if (revision.state() == Revision.State.HOLDING) {
-            throw new IllegalArgumentException("state must be plain or copying, because this router cannot hold commands"
-                    + " (was holding): publish a plain document, or use a newer router");
+            throw new IllegalArgumentException(
+                    "state must be plain or copying, because this router cannot hold commands"
+                            + " (was holding): publish a plain document, or use a newer router");
         }
         revision.topology().nodes().forEach(NodeAddress::of);
     }
@@ -208,8 +217,11 @@ public final class Fleet implements AutoCloseable {
         subscription.close();
         checks.close();
         for (FleetLoop loop : loops.values()) {
-            if (loop.loop().inEventLoop()) { loop.close(); } else { Future<?> unused = loop.loop().submit(loop::close).awaitUninterruptibly(); }
+            if (loop.loop().inEventLoop()) {
+                loop.close();
+            } else {
+                Future<?> unused = loop.loop().submit(loop::close).awaitUninterruptibly();
+            }
         }
-        
     }
 }

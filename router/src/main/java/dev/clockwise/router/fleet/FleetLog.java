@@ -1,12 +1,12 @@
 package dev.clockwise.router.fleet;
 
-import dev.clockwise.topology.document.Revision;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Locale;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.document.Revision;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,14 +45,21 @@ public final class FleetLog implements FleetEvents {
                 LOG.warn(
                         "{} gives nodes {} and {} one address, {}: that server gets both shares, and SCAN and DBSIZE"
                                 + " count its keys twice; give each node its own server",
-                        subject, other.quotedId(), node.quotedId(), address);
+                        subject,
+                        other.quotedId(),
+                        node.quotedId(),
+                        address);
             }
         }
     }
 
     @Override
     public void onRefusal(Revision refused, Revision kept, String why) {
-        LOG.error("topology of version {} was refused, that of version {} stays: {}", refused.version(), kept.version(), why);
+        LOG.error(
+                "topology of version {} was refused, that of version {} stays: {}",
+                refused.version(),
+                kept.version(),
+                why);
     }
 
     @Override

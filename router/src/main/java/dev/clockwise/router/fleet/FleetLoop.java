@@ -1,12 +1,12 @@
 package dev.clockwise.router.fleet;
 
-import dev.clockwise.router.node.Memory;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.LoopFlush;
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeObserver;
@@ -61,7 +61,14 @@ public final class FleetLoop {
     private int turn;
     private boolean closed;
 
-    FleetLoop(Environment environment, EventLoop loop, NodeProtocol protocol, NodeOptions options, Dialer.Shared dialing, FleetState state, boolean first) {
+    FleetLoop(
+            Environment environment,
+            EventLoop loop,
+            NodeProtocol protocol,
+            NodeOptions options,
+            Dialer.Shared dialing,
+            FleetState state,
+            boolean first) {
         this.environment = environment;
         this.loop = loop;
         this.protocol = protocol;
@@ -113,7 +120,11 @@ public final class FleetLoop {
         List<NodeConnection> before = allShared();
         shared.keySet().removeIf(endpoint -> !endpoint.isIn(table.topology()) && !endpoint.isIn(newest.topology()));
         sharedByNode.clear();
-        dialer.meters().keep(Stream.of(table.topology(), newest.topology()).flatMap(topology -> topology.nodes().stream()).map(Node::id).collect(Collectors.toSet()));
+        dialer.meters()
+                .keep(Stream.of(table.topology(), newest.topology())
+                        .flatMap(topology -> topology.nodes().stream())
+                        .map(Node::id)
+                        .collect(Collectors.toSet()));
         for (NodeConnection connection : before) {
             if (!shared.containsKey(Endpoint.of(connection.node()))) {
                 connection.close();
@@ -202,7 +213,9 @@ public final class FleetLoop {
     }
 
     /** The environment's bound on memory. */
-    public Memory memory() { return environment.memory(); }
+    public Memory memory() {
+        return environment.memory();
+    }
 
     /** The environment's chance. */
     public RandomGenerator random() {

@@ -50,7 +50,9 @@ final class FleetState {
     synchronized void publish(RoutingTable next) {
         Topology before = table.topology();
         Topology now = next.topology();
- if (next.version() <= table.version()) { return; }
+        if (next.version() <= table.version()) {
+            return;
+        }
         healths.keySet().removeIf(id -> now.node(id).isEmpty());
         for (Node node : now.nodes()) {
             if (!Endpoint.of(node).isIn(before)) {
@@ -90,7 +92,7 @@ final class FleetState {
 
     /** Changes the health of a node, if that is still a member at this address. */
     synchronized void tell(Node node, Consumer<NodeHealth> news) {
-        
+
         NodeHealth health = healths.get(node.id());
         if (health != null && Endpoint.of(node).isIn(table.topology())) {
             news.accept(health);
@@ -112,10 +114,12 @@ final class FleetState {
             }
 
             @Override
- public void busy(Node node) { tell(node, NodeHealth::busy); }
+            public void busy(Node node) {
+                tell(node, NodeHealth::busy);
+            }
 
-@Override
- public void broke(Node node, String why) {
+            @Override
+            public void broke(Node node, String why) {
                 tell(node, health -> health.broke(why));
             }
 

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Checks each node again and again, over the connection that commands of one event loop take. */
 final class HealthChecks implements AutoCloseable {
 
-
-
-
     private final FleetLoop loop;
     private final FleetState state;
     private final long periodNanos;
@@ -49,7 +46,9 @@ final class HealthChecks implements AutoCloseable {
             if (!connection.isReady()) {
                 connection.connect();
             } else if (asked.add(node.id())) {
-                connection.send(connection.protocol().check(() -> tell(node, NodeHealth::checked), why -> tell(node, health -> health.failed(why))));
+                connection.send(connection
+                        .protocol()
+                        .check(() -> tell(node, NodeHealth::checked), why -> tell(node, health -> health.failed(why))));
             }
         }
         schedule();

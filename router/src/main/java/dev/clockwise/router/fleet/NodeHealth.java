@@ -79,9 +79,11 @@ final class NodeHealth {
     }
 
     /** The node runs a script. It is alive, but this does not bring back a node that is down. */
- void busy() { succeeded(0); }
+    void busy() {
+        succeeded(0);
+    }
 
-/** A check was answered well. */
+    /** A check was answered well. */
     void checked() {
         succeeded(1);
     }

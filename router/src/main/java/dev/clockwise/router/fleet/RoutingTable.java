@@ -18,18 +18,18 @@ public final class RoutingTable {
     private final Placement placement;
     private final List<Node> active;
 
-
     /** Ids of nodes for which others stand in, and of those that are coming back; none but under a policy that reroutes. */
     private final Set<String> out;
 
     private final Set<String> returning;
 
-    private RoutingTable(Revision revision, Placement placement, List<Node> active, Set<String> out, Set<String> returning) {
+    private RoutingTable(
+            Revision revision, Placement placement, List<Node> active, Set<String> out, Set<String> returning) {
         this.topology = placement.topology();
         this.revision = revision;
         this.placement = placement;
         this.active = active;
-        
+
         this.out = out;
         this.returning = returning;
     }
@@ -66,8 +66,6 @@ public final class RoutingTable {
         return placement;
     }
 
-
-
     /** The nodes that own keys, in the order of their ids. */
     public List<Node> active() {
         return active;
@@ -87,6 +85,4 @@ public final class RoutingTable {
     public boolean isReturning(Node node) {
         return returning.contains(node.id());
     }
-
-
 }

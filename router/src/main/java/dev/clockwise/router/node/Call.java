@@ -83,8 +83,6 @@ public abstract class Call {
         return 0;
     }
 
-
-
     /** The bytes to write, of which the caller lets go. */
     final ByteBuf bytes() {
         boolean first = !sent;
@@ -105,7 +103,9 @@ public abstract class Call {
     }
 
     /** Runs something when it ends. */
-    final void whenOver(Runnable then) { onEnd = then; }
+    final void whenOver(Runnable then) {
+        onEnd = then;
+    }
 
     /** Whether it has ended. */
     final boolean isOver() {
@@ -134,7 +134,7 @@ public abstract class Call {
     final void answer(ByteBuf reply, boolean error, long nanoTime) {
         end();
         if (meter != null && kind != null) {
-            
+
             meter.answered(kind, error, reply.readableBytes());
             if (blocksNanos() == 0) {
                 meter.took(nanoTime - begun);
@@ -156,7 +156,9 @@ public abstract class Call {
             throw new IllegalStateException("a call ends once");
         }
         over = true;
-        if (onEnd != null) { onEnd.run(); }
+        if (onEnd != null) {
+            onEnd.run();
+        }
         if (kept) {
             kept = false;
             frame.release();

@@ -1,6 +1,5 @@
 package dev.clockwise.router.node;
 
-
 /**
  * How a node knows one connection of the router. Another connection needs this to end it.
  *

@@ -1,6 +1,5 @@
 package dev.clockwise.router.node;
 
-
 /**
  * How a connection to a node stands at a moment.
  *

@@ -34,7 +34,9 @@ public final class Descriptors {
 
     /** What is kept is the worst case. So clients get an eighth even where the worst case would need all. */
     private long forClients() {
-        return Math.max(free / 8, free - kept.stream().mapToLong(LongSupplier::getAsLong).sum());
+        return Math.max(
+                free / 8,
+                free - kept.stream().mapToLong(LongSupplier::getAsLong).sum());
     }
 
     /** Takes one for a new client, if there is room. The last quarter stays for clients that are already there. */

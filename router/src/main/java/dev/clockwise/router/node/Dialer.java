@@ -1,11 +1,5 @@
 package dev.clockwise.router.node;
 
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,11 +9,15 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Opens channels to nodes within one event loop. Used in that loop. */
 public final class Dialer {
-
-
 
     private final EventLoop loop;
     private final LoopFlush flush;
@@ -67,8 +65,10 @@ public final class Dialer {
 
     /** The version in the store. It completes in this loop, and fails if the store is silent for the time of a connect. */
     CompletableFuture<Long> storedVersion() {
-        CompletableFuture<Long> version = shared.storedVersion().get().toCompletableFuture().copy();
-        Future<?> timer = loop.schedule(() -> version.cancel(false), options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<Long> version =
+                shared.storedVersion().get().toCompletableFuture().copy();
+        Future<?> timer = loop.schedule(
+                () -> version.cancel(false), options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
         return version.whenCompleteAsync((found, problem) -> timer.cancel(false), loop);
     }
 
@@ -81,7 +81,9 @@ public final class Dialer {
         return meters;
     }
 
-    Memory memory() { return environment.memory(); }
+    Memory memory() {
+        return environment.memory();
+    }
 
     NodeOptions options() {
         return options;
@@ -104,17 +106,18 @@ public final class Dialer {
             link.lose(Descriptors.NONE_LEFT);
             return;
         }
-        ChannelFuture connecting = environment.connect(loop, address, options.connectTimeout(), address.tls() ? new Secured(address, link) : link);
+        ChannelFuture connecting = environment.connect(
+                loop, address, options.connectTimeout(), address.tls() ? new Secured(address, link) : link);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 link.lose(NodeLink.words(done.cause()));
             }
             if (forClient) {
                 Future<?> over = done.isSuccess() ? connecting.channel().closeFuture() : done;
-                Future<?> unusedEnd = over.addListener(closed -> environment.descriptors().giveBack());
+                Future<?> unusedEnd =
+                        over.addListener(closed -> environment.descriptors().giveBack());
             }
         });
-        
     }
 
     /** Puts TLS before a link, which begins when the node has proved who it is. */

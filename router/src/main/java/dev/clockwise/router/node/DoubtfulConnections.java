@@ -1,11 +1,12 @@
 package dev.clockwise.router.node;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
+
 /**
  * A router's connections to one server that may still deliver a write whose outcome is unknown. While there is one, no other
  * connection sends anything there, so their number is bounded. All event loops share it. Safe for any thread.
@@ -29,7 +30,9 @@ public final class DoubtfulConnections {
             any = true;
         } else if (!warned) {
             warned = true;
-            LOG.warn("the server at {} does not tell the ids of connections, so a late write may undo a newer one: allow +client|info and +client|kill", server);
+            LOG.warn(
+                    "the server at {} does not tell the ids of connections, so a late write may undo a newer one: allow +client|info and +client|kill",
+                    server);
         }
     }
 

@@ -17,7 +17,9 @@ public interface Environment {
     List<EventLoop> loops();
 
     /** Bounds what clients make the router hold. */
-    default Memory memory() { return Memory.UNBOUNDED; }
+    default Memory memory() {
+        return Memory.UNBOUNDED;
+    }
 
     /** Chance, for the calling thread. */
     RandomGenerator random();

@@ -1,6 +1,5 @@
 package dev.clockwise.router.node;
 
-
 /**
  * Why a call has no answer.
  *
@@ -44,5 +43,4 @@ public record Failure(Kind kind, String text) {
         String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
         return line.length() > MOST_SHOWN ? line.substring(0, MOST_SHOWN) + "…" : line;
     }
-
 }

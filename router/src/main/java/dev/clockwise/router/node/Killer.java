@@ -1,12 +1,13 @@
 package dev.clockwise.router.node;
 
-import java.util.List;
+import dev.clockwise.Node;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import dev.clockwise.Node;
+
 /** Ends doubtful connections at their servers. It uses a fresh connection, because all old ones may hang. Used in one event loop. */
 final class Killer {
     private final Dialer dialer;
@@ -35,14 +36,17 @@ final class Killer {
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture<?> unused = CompletableFuture.allOf(answers).whenCompleteAsync((done, unanswered) -> {
-            if (unanswered != null) {
-                problems.add(fresh.isClosed() ? fresh.status().cause() : NodeConnection.SILENT);
-            }
-            fresh.abort();
-            running.remove(doubtful);
-            result.complete(problems.isEmpty() ? null : problems.get(0));
-        }, dialer.loop());
+        CompletableFuture<?> unused = CompletableFuture.allOf(answers)
+                .whenCompleteAsync(
+                        (done, unanswered) -> {
+                            if (unanswered != null) {
+                                problems.add(fresh.isClosed() ? fresh.status().cause() : NodeConnection.SILENT);
+                            }
+                            fresh.abort();
+                            running.remove(doubtful);
+                            result.complete(problems.isEmpty() ? null : problems.get(0));
+                        },
+                        dialer.loop());
         return result;
     }
 }

@@ -16,7 +16,9 @@ public final class LoopFlush implements Runnable {
         this.loop = loop;
     }
 
-    EventLoop loop() { return loop; }
+    EventLoop loop() {
+        return loop;
+    }
 
     void add(Outgoing outgoing) {
         dirty.add(outgoing);

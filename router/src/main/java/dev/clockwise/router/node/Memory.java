@@ -63,8 +63,6 @@ public final class Memory {
         return (int) Math.min(512 << 20, eighth);
     }
 
-    
-
     /** The largest reply, in bytes. It is larger than any request. */
     public int largestReply() {
         return largestValue() + 2 * FRAMING;
@@ -72,7 +70,8 @@ public final class Memory {
 
     /** The error in place of a reply that was dropped. */
     public String replyRefusal() {
-        return "TOOLARGE the router has no room for this reply (one may have " + largestReply() + " bytes, all together " + bound
+        return "TOOLARGE the router has no room for this reply (one may have " + largestReply()
+                + " bytes, all together " + bound
                 + "): the command was carried out; ask for less at a time, or raise -Xmx";
     }
 

@@ -1,6 +1,5 @@
 package dev.clockwise.router.node;
 
-import java.util.stream.Stream;
 import dev.clockwise.Node;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,15 +27,13 @@ import org.jspecify.annotations.Nullable;
 public final class NodeConnection {
 
     static final String SILENT = "did not reply in time";
- private static final String BUSY = NodeProtocol.RUNS_SCRIPT;
+    private static final String BUSY = NodeProtocol.RUNS_SCRIPT;
 
     /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
     private static final int STUCK = 3;
 
     /** So many bytes may wait for the connection before no more calls should. */
     private static final long MUCH_WAITING = 1 << 20;
-
-
 
     /** Where the connection is on its way. */
     private enum State {
@@ -143,7 +141,8 @@ public final class NodeConnection {
      *
      * @param killer ends it at the node, if it breaks with calls unanswered
      */
-    public static NodeConnection exclusive(Node node, NodeProtocol protocol, Dialer dialer, LongSupplier topology, Consumer<ConnectionId> killer) {
+    public static NodeConnection exclusive(
+            Node node, NodeProtocol protocol, Dialer dialer, LongSupplier topology, Consumer<ConnectionId> killer) {
         return new NodeConnection(node, protocol, dialer, topology, new NodeObserver() {}, killer);
     }
 
@@ -196,7 +195,12 @@ public final class NodeConnection {
     /** How it stands now. */
     public ConnectionStatus status() {
         return new ConnectionStatus(
-                node.id(), protocol.version(), state.name().toLowerCase(Locale.ROOT), cause, calls.waiting(), calls.unanswered());
+                node.id(),
+                protocol.version(),
+                state.name().toLowerCase(Locale.ROOT),
+                cause,
+                calls.waiting(),
+                calls.unanswered());
     }
 
     /** Connects, if it is not connected or about to be. */
@@ -219,8 +223,6 @@ public final class NodeConnection {
         }
         return settled;
     }
-
-
 
     /**
      * Whether more calls should wait until {@link #whenWritable} says so, for the node does not take what was sent, or much
@@ -272,13 +274,17 @@ public final class NodeConnection {
             serve(opened);
         } else if (!held) {
             held = true;
-            CompletableFuture<?> unused = dialer.killer().round(node, protocol, doubtful).thenAccept(problem -> afterRound(opened, problem));
+            CompletableFuture<?> unused =
+                    dialer.killer().round(node, protocol, doubtful).thenAccept(problem -> afterRound(opened, problem));
         }
     }
 
     /** A node at its maxclients takes no fresh connection. Then a shared connection sends the kills itself, one by one. */
     private void afterRound(NodeLink opened, @Nullable String problem) {
-        ConnectionId other = doubtful.first(2).stream().filter(id -> !id.equals(identity)).findFirst().orElse(null);
+        ConnectionId other = doubtful.first(2).stream()
+                .filter(id -> !id.equals(identity))
+                .findFirst()
+                .orElse(null);
         if (problem == null || problem.equals(SILENT) || problem.equals(BUSY) || once || opened != link) {
             afterKills(opened, problem);
         } else if (other == null) {
@@ -314,7 +320,9 @@ public final class NodeConnection {
             opened.lose(problem);
         } else {
             // The channel stays for the replies that are still to come.
-            List<Call> unsent = Stream.generate(() -> Objects.requireNonNull(calls.nextWaiting())).limit(calls.waiting()).toList();
+            List<Call> unsent = Stream.generate(() -> Objects.requireNonNull(calls.nextWaiting()))
+                    .limit(calls.waiting())
+                    .toList();
             unsent.forEach(call -> call.fail(problem.equals(BUSY) ? errors.busy() : errors.down(problem)));
             resume();
         }
@@ -407,9 +415,10 @@ public final class NodeConnection {
                     doubtful.remove(identity);
                 }
             } else {
-                if (call.blocksNanos() > 0) { calls.watchAnew(); // its timer would come too late for the next call
- }
- call.answer(reply, protocol.isError(reply), from.readAt());
+                if (call.blocksNanos() > 0) {
+                    calls.watchAnew(); // its timer would come too late for the next call
+                }
+                call.answer(reply, protocol.isError(reply), from.readAt());
             }
             endIfDone();
         }
@@ -437,22 +446,30 @@ public final class NodeConnection {
     /** What the node says to the greeting on one channel. */
     private final class Greeted implements NodeProtocol.Greeting {
         private final NodeLink opened;
-        
+
         Greeted(NodeLink opened) {
             this.opened = opened;
         }
 
         @Override
-public NodeAddress address() { return address; }
+        public NodeAddress address() {
+            return address;
+        }
 
-@Override
-public String name() { return nextName(); }
+        @Override
+        public String name() {
+            return nextName();
+        }
 
-@Override
-public long topologyVersion() { return topology.getAsLong(); }
+        @Override
+        public long topologyVersion() {
+            return topology.getAsLong();
+        }
 
-@Override
-public CompletableFuture<Long> storedVersion() { return dialer.storedVersion(); }
+        @Override
+        public CompletableFuture<Long> storedVersion() {
+            return dialer.storedVersion();
+        }
 
         @Override
         public void send(Call call) {
@@ -463,11 +480,13 @@ public CompletableFuture<Long> storedVersion() { return dialer.storedVersion(); 
             sendAhead(opened, call);
         }
 
-@Override
-public void busy() { opened.lose(BUSY); }
+        @Override
+        public void busy() {
+            opened.lose(BUSY);
+        }
 
-@Override
-public void identified(ConnectionId known) {
+        @Override
+        public void identified(ConnectionId known) {
             if (opened == link) {
                 identity = known;
             }
@@ -525,12 +544,16 @@ public void identified(ConnectionId known) {
         identity = null;
         state = closing ? State.CLOSED : served ? State.IDLE : State.DOWN;
         down = state == State.DOWN;
-        cause = why; busy = why.equals(BUSY);
+        cause = why;
+        busy = why.equals(BUSY);
         if (unsure != null) {
             killer.accept(unsure);
         }
         if (!closing) {
-            failures = busy ? 1 : failures + 1; if (busy) { observer.busy(node); } else if (served) {
+            failures = busy ? 1 : failures + 1;
+            if (busy) {
+                observer.busy(node);
+            } else if (served) {
                 observer.broke(node, why);
             } else {
                 observer.refused(node, why);
@@ -589,7 +612,8 @@ public void identified(ConnectionId known) {
 
         @Override
         public void notSentInTime(Call call) {
-            call.fail(call.isSent() ? errors.unknown(SILENT) : errors.unreached()); endIfDone();
+            call.fail(call.isSent() ? errors.unknown(SILENT) : errors.unreached());
+            endIfDone();
         }
 
         @Override

@@ -17,7 +17,9 @@ record NodeErrors(Node node, NodeAddress address) {
 
     /** It runs a script. */
     Failure busy() {
-        return new Failure(Failure.Kind.BUSY, this + " is busy running a script: nothing was sent; wait, or send SCRIPT KILL or FUNCTION KILL");
+        return new Failure(
+                Failure.Kind.BUSY,
+                this + " is busy running a script: nothing was sent; wait, or send SCRIPT KILL or FUNCTION KILL");
     }
 
     /** It was not reached before the call's time was over. */
@@ -34,7 +36,10 @@ record NodeErrors(Node node, NodeAddress address) {
 
     /** Requests that wait for nodes fill their part of the memory. */
     Failure noRoom(int bytes) {
-        return new Failure(Failure.Kind.OVERLOADED, "the router has no room for " + bytes + " more bytes on their way to " + this + ": nothing was sent; send it again later, or raise -Xmx");
+        return new Failure(
+                Failure.Kind.OVERLOADED,
+                "the router has no room for " + bytes + " more bytes on their way to " + this
+                        + ": nothing was sent; send it again later, or raise -Xmx");
     }
 
     /** This happened after the call may have left. */

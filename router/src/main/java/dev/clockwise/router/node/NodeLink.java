@@ -42,7 +42,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         void lost(NodeLink link, String why);
     }
 
-
     private static final String REFUSED = "Connection refused";
 
     private final Listener listener;
@@ -69,7 +68,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.flush = flush;
         this.reader = protocol.replies(limits.withFrameBytes(Integer.MAX_VALUE));
         this.account = memory.open(flush.loop(), this::skip);
- this.clock = clock;
+        this.clock = clock;
         this.mostBytes = Math.min(limits.frameBytes(), memory.largestReply());
         this.readAt = clock.nanoTime();
     }
@@ -231,11 +230,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** What went wrong, for people, on one line. */
     static String words(@Nullable Throwable cause) {
-        String message = cause == null ? "closed" : Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+        String message = cause == null
+                ? "closed"
+                : Objects.requireNonNullElse(
+                        cause.getMessage(), cause.getClass().getSimpleName());
         // The system's own words, which each kind of channel puts others around.
         String first = message.contains(REFUSED) ? REFUSED : message;
         return Failure.shown(first);
     }
-
-
 }

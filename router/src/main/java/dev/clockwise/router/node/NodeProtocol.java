@@ -1,9 +1,9 @@
 package dev.clockwise.router.node;
 
-import java.util.concurrent.CompletableFuture;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,8 @@ public interface NodeProtocol {
         ByteBuf mark(long call);
 
         /** The next whole reply, which the caller owns; null if it has not arrived yet. */
-        @Nullable ByteBuf next(ByteBuf bytes);
+        @Nullable
+        ByteBuf next(ByteBuf bytes);
 
         /** Whether the last one was a message that the node sent by itself. */
         boolean isPush();

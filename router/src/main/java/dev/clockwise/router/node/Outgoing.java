@@ -1,9 +1,9 @@
 package dev.clockwise.router.node;
 
-import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 

@@ -79,8 +79,6 @@ final class PendingCalls {
         return late.size() + sent.size();
     }
 
-
-
     /** Whether a call has failed whose reply may still come. */
     boolean hasLate() {
         return !late.isEmpty();

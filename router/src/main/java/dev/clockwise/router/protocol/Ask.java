@@ -31,7 +31,9 @@ public final class Ask {
         /** The failure behind the problem of a stage. */
         public static Failed of(Throwable problem) {
             Throwable cause = problem instanceof CompletionException ? problem.getCause() : problem;
-            return cause instanceof Failed failed ? failed : new Failed("ERR " + Failure.shown(String.valueOf(cause)), true);
+            return cause instanceof Failed failed
+                    ? failed
+                    : new Failed("ERR " + Failure.shown(String.valueOf(cause)), true);
         }
 
         /** The error, with its code as the first word. */
@@ -52,13 +54,16 @@ public final class Ask {
 
     /** The reply to words of any bytes. It fails with {@link Failed}. */
     public static CompletableFuture<Value> send(NodeConnection connection, byte[]... words) {
-        return send(connection, RequestReader.request(ByteBufAllocator.DEFAULT, words).frame());
+        return send(
+                connection,
+                RequestReader.request(ByteBufAllocator.DEFAULT, words).frame());
     }
 
     private static CompletableFuture<Value> send(NodeConnection connection, ByteBuf frame) {
         CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
         CompletableFuture<Value> value = reply.thenApply(Ask::parse);
-        connection.send(new OwnCall(frame, reply::complete, failure -> reply.completeExceptionally(new Failed(failure.error(), false))));
+        connection.send(new OwnCall(
+                frame, reply::complete, failure -> reply.completeExceptionally(new Failed(failure.error(), false))));
         return value;
     }
 
@@ -72,7 +77,10 @@ public final class Ask {
 
     /** A command as a frame, which the caller owns. */
     public static ByteBuf frame(String... words) {
-        return RequestReader.request(ByteBufAllocator.DEFAULT, Arrays.stream(words).map(Ask::bytes).toArray(byte[][]::new)).frame();
+        return RequestReader.request(
+                        ByteBufAllocator.DEFAULT,
+                        Arrays.stream(words).map(Ask::bytes).toArray(byte[][]::new))
+                .frame();
     }
 
     /** A word in UTF-8. */

@@ -1,14 +1,13 @@
 package dev.clockwise.router.protocol;
 
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeProtocol;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import dev.clockwise.router.node.NodeProtocol;
-import dev.clockwise.router.node.Failure;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The version of the topology below which a node lets no router in, kept at the node under a reserved key: a router that
@@ -50,7 +49,8 @@ public final class Fence {
         } else if (reply.startsWith("$") || reply.startsWith("-WRONGTYPE ") || reply.startsWith("-TOOLARGE ")) {
             askStore(greeting, 0, stored -> correct(greeting, NO_NUMBER, stored));
         } else if (reply.startsWith("-NOAUTH ")) {
-            greeting.refused("it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
+            greeting.refused(
+                    "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
         } else {
             greeting.refused("it does not tell its fence (GET " + KEY + " answered " + Failure.shown(reply) + ")");
         }
@@ -83,20 +83,37 @@ public final class Fence {
     }
 
     private static void correct(NodeProtocol.Greeting greeting, String found, long stored) {
-        greeting.send(RedisProtocol.step(greeting, reply -> {
-            if (!reply.startsWith(":0")) {
-                LOG.warn("the fence at {} was {}, but the newest version is {}: it is ignored and {}; look for a script that writes {}",
-                        greeting.address(), found, stored, reply.startsWith(":1") ? "corrected" : "not corrected (" + Failure.shown(reply) + ")", KEY);
-            }
-            // A change may have been published meanwhile, and the false fence kept it from raising the true one.
-            askStore(greeting, found.equals(NO_NUMBER) ? stored : Math.max(stored, Long.parseLong(found)), now -> {
-                if (now > stored) {
-                    correct(greeting, Long.toString(stored), now);
-                } else {
-                    decide(greeting, stored);
-                }
-            });
-        }, "EVAL", COMPARE_AND_SET, "1", KEY, found, Long.toString(stored)));
+        greeting.send(RedisProtocol.step(
+                greeting,
+                reply -> {
+                    if (!reply.startsWith(":0")) {
+                        LOG.warn(
+                                "the fence at {} was {}, but the newest version is {}: it is ignored and {}; look for a script that writes {}",
+                                greeting.address(),
+                                found,
+                                stored,
+                                reply.startsWith(":1") ? "corrected" : "not corrected (" + Failure.shown(reply) + ")",
+                                KEY);
+                    }
+                    // A change may have been published meanwhile, and the false fence kept it from raising the true
+                    // one.
+                    askStore(
+                            greeting,
+                            found.equals(NO_NUMBER) ? stored : Math.max(stored, Long.parseLong(found)),
+                            now -> {
+                                if (now > stored) {
+                                    correct(greeting, Long.toString(stored), now);
+                                } else {
+                                    decide(greeting, stored);
+                                }
+                            });
+                },
+                "EVAL",
+                COMPARE_AND_SET,
+                "1",
+                KEY,
+                found,
+                Long.toString(stored)));
     }
 
     private static void decide(NodeProtocol.Greeting greeting, long fence) {

@@ -1,10 +1,9 @@
 package dev.clockwise.router.protocol;
 
-import java.util.concurrent.CompletableFuture;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.ConnectionId;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeProtocol;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.wire.Limits;
@@ -16,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,13 +66,19 @@ public enum RedisProtocol implements NodeProtocol {
             }
 
             @Override
-            public long expected() { return reader.expected(); }
+            public long expected() {
+                return reader.expected();
+            }
 
             @Override
-            public void skip(ByteBuf bytes) { reader.skip(bytes); }
+            public void skip(ByteBuf bytes) {
+                reader.skip(bytes);
+            }
 
             @Override
-            public ByteBuf error(String text) { return write(out -> out.error(text)); }
+            public ByteBuf error(String text) {
+                return write(out -> out.error(text));
+            }
         };
     }
 
@@ -99,7 +105,7 @@ public enum RedisProtocol implements NodeProtocol {
         }
         calls.add(step(greeting, reply -> {}, "CLIENT", "SETNAME", greeting.name()));
         calls.add(step(greeting, reply -> identify(greeting, reply), "CLIENT", "INFO"));
-        
+
         calls.add(step(greeting, reply -> Fence.obey(greeting, reply), "GET", Fence.KEY));
         return calls;
     }
@@ -133,7 +139,8 @@ public enum RedisProtocol implements NodeProtocol {
             }
             // This tells whether a connection exists, and needs no rights of an admin.
             return errorOf(control, "CLIENT", "TRACKING", "ON", "REDIRECT", Long.toString(id.id()))
-                    .<@Nullable String>thenApply(error -> error.contains("does not exist") ? null
+                    .<@Nullable String>thenApply(error -> error.contains("does not exist")
+                            ? null
                             : "its connection " + id.id() + " may still deliver an old write, and CLIENT KILL answered "
                                     + Failure.shown(refusal) + "; allow +client|kill");
         });
@@ -152,7 +159,8 @@ public enum RedisProtocol implements NodeProtocol {
 
     @Override
     public Call kill(ConnectionId id, Consumer<Boolean> dead) {
-        return new OwnCall(Ask.frame(killing(id)), reply -> dead.accept(!isError(reply)), failure -> dead.accept(false));
+        return new OwnCall(
+                Ask.frame(killing(id)), reply -> dead.accept(!isError(reply)), failure -> dead.accept(false));
     }
 
     private static String[] killing(ConnectionId id) {
@@ -161,38 +169,48 @@ public enum RedisProtocol implements NodeProtocol {
 
     @Override
     public Call rename(String name, Runnable busy) {
-        return call(reply -> {
-            if (reply.startsWith(BUSY)) {
-                busy.run();
-            }
-        }, "CLIENT", "SETNAME", name);
+        return call(
+                reply -> {
+                    if (reply.startsWith(BUSY)) {
+                        busy.run();
+                    }
+                },
+                "CLIENT",
+                "SETNAME",
+                name);
     }
 
     @Override
     public Call check(Runnable good, Consumer<String> bad) {
-        return new OwnCall(Ask.frame("PING"), reply -> {
-            String text = reply.toString(StandardCharsets.UTF_8);
-            if (text.equals("+PONG\r\n") || text.startsWith(BUSY)) {
-                good.run();
-            } else {
-                bad.accept("it answers PING with " + Failure.shown(text));
-            }
-        }, failure -> bad.accept("PING had no answer"));
+        return new OwnCall(
+                Ask.frame("PING"),
+                reply -> {
+                    String text = reply.toString(StandardCharsets.UTF_8);
+                    if (text.equals("+PONG\r\n") || text.startsWith(BUSY)) {
+                        good.run();
+                    } else {
+                        bad.accept("it answers PING with " + Failure.shown(text));
+                    }
+                },
+                failure -> bad.accept("PING had no answer"));
     }
 
     /** A step that a busy node does not carry out. Then the greeting begins again later. */
     static Call step(Greeting greeting, Consumer<String> then, String... words) {
-        return call(reply -> {
-            if (reply.startsWith(BUSY)) {
-                greeting.busy();
-            } else {
-                then.accept(reply);
-            }
-        }, words);
+        return call(
+                reply -> {
+                    if (reply.startsWith(BUSY)) {
+                        greeting.busy();
+                    } else {
+                        then.accept(reply);
+                    }
+                },
+                words);
     }
 
     /** A failure needs no handling here: the connection tells why it was lost. */
     private static Call call(Consumer<String> then, String... words) {
-        return new OwnCall(Ask.frame(words), reply -> then.accept(reply.toString(StandardCharsets.UTF_8)), failure -> {});
+        return new OwnCall(
+                Ask.frame(words), reply -> then.accept(reply.toString(StandardCharsets.UTF_8)), failure -> {});
     }
 }

@@ -23,7 +23,8 @@ final class BlockTimeout {
         long millis = millis(command, words);
         if (millis > 0) {
             long left = Math.max(LEAST_MILLIS, millis - waitedMillis);
-            shortened[place(command, words)] = Ask.bytes(isInSeconds(command) ? String.format(Locale.ROOT, "%.3f", left / 1000.0) : Long.toString(left));
+            shortened[place(command, words)] = Ask.bytes(
+                    isInSeconds(command) ? String.format(Locale.ROOT, "%.3f", left / 1000.0) : Long.toString(left));
         }
         return shortened;
     }

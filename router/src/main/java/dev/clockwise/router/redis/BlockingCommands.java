@@ -42,7 +42,12 @@ final class BlockingCommands {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** A command as the client sent it, and when. */
-    private record Command(RedisClient client, CommandSpec spec, @SuppressWarnings("ArrayRecordComponent") byte[][] words, PendingReply pending, long since) {}
+    private record Command(
+            RedisClient client,
+            CommandSpec spec,
+            @SuppressWarnings("ArrayRecordComponent") byte[][] words,
+            PendingReply pending,
+            long since) {}
 
     private final FleetLoop loop;
     private final Planner planner;
@@ -62,10 +67,14 @@ final class BlockingCommands {
 
     private void send(RoutingTable table, Command command, Request request) {
         Node node = planner.blockingNode(table, command.spec(), request);
-        Wait wait = new Wait(command, request, loop.pool().borrow(node, command.client().protocol()));
+        Wait wait = new Wait(
+                command, request, loop.pool().borrow(node, command.client().protocol()));
         waits.put(command.client(), wait);
         wait.connection.send(wait.countedAs(command.spec().kind()));
- if (command.client().hasInputEnded()) { inputEnded(command.client()); } }
+        if (command.client().hasInputEnded()) {
+            inputEnded(command.client());
+        }
+    }
 
     /** A client has closed its side, and may be gone. As at Redis, it gets an element that is there, but waits for none. */
     void inputEnded(RedisClient client) {
@@ -73,7 +82,9 @@ final class BlockingCommands {
         if (wait != null && !wait.recalled) {
             wait.recalled = true;
             // An element that comes meanwhile may be lost. So this begins as soon as the command is sent.
-            CompletableFuture<?> unused = wait.connection.connectNow().thenRun(() -> unblock(new ArrayList<>(List.of(wait)), FIRST_RETRY_NANOS));
+            CompletableFuture<?> unused = wait.connection
+                    .connectNow()
+                    .thenRun(() -> unblock(new ArrayList<>(List.of(wait)), FIRST_RETRY_NANOS));
         }
     }
 
@@ -84,7 +95,8 @@ final class BlockingCommands {
             return;
         }
         long waited = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.since());
-        Request request = RequestReader.request(ByteBufAllocator.DEFAULT, BlockTimeout.shortened(command.spec().name(), command.words(), waited));
+        Request request = RequestReader.request(
+                ByteBufAllocator.DEFAULT, BlockTimeout.shortened(command.spec().name(), command.words(), waited));
         try {
             send(loop.table(), command, request);
         } catch (RefusedException refused) {
@@ -112,9 +124,11 @@ final class BlockingCommands {
         Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
         for (Wait wait : waits.values()) {
             Node node = wait.connection.node();
-            if (!wait.recalled && !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY))) {
+            if (!wait.recalled
+                    && !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY))) {
                 wait.recalled = true;
-                moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>()).add(wait);
+                moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>())
+                        .add(wait);
             }
         }
         moved.values().forEach(atNode -> unblock(atNode, RETRY_NANOS));
@@ -127,23 +141,29 @@ final class BlockingCommands {
             return;
         }
         Node node = moved.get(0).connection.node();
- boolean left = loop.shared(node).isEmpty();
- NodeConnection control = left ? loop.exclusive(node, RedisProtocol.CONTROL) : loop.to(node);
+        boolean left = loop.shared(node).isEmpty();
+        NodeConnection control = left ? loop.exclusive(node, RedisProtocol.CONTROL) : loop.to(node);
         List<CompletableFuture<?>> answers = new ArrayList<>();
         for (Wait wait : moved) {
             ConnectionId id = wait.connection.id();
             if (id != null) {
-                answers.add(Ask.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR").whenComplete((done, problem) -> {
-                    if (problem != null && !Ask.Failed.of(problem).error().startsWith("BUSY ")) {
-                        wait.connection.abort(); // an error is better than waiting for ever
-                    }
-                }));
+                answers.add(Ask.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
+                        .whenComplete((done, problem) -> {
+                            if (problem != null
+                                    && !Ask.Failed.of(problem).error().startsWith("BUSY ")) {
+                                wait.connection.abort(); // an error is better than waiting for ever
+                            }
+                        }));
             } else if (wait.connection.isReady()) {
                 wait.connection.abort();
             }
         }
-        if (left) { control.close(); }
-        CompletableFuture<?> unused = Stages.all(answers).whenComplete((done, problem) -> loop.after(retryNanos, () -> unblock(moved, Math.min(2 * retryNanos, RETRY_NANOS))));
+        if (left) {
+            control.close();
+        }
+        CompletableFuture<?> unused = Stages.all(answers)
+                .whenComplete((done, problem) ->
+                        loop.after(retryNanos, () -> unblock(moved, Math.min(2 * retryNanos, RETRY_NANOS))));
     }
 
     /** A command that waits at one node. */
@@ -152,9 +172,9 @@ final class BlockingCommands {
         private final List<byte[]> keys;
         private final NodeConnection connection;
         private final long keptBytes;
-        
-/** Whether the node is told to unblock it. */
-private boolean recalled;
+
+        /** Whether the node is told to unblock it. */
+        private boolean recalled;
 
         Wait(Command command, Request request, NodeConnection connection) {
             super(command.pending(), request.frame().retainedDuplicate(), false);
@@ -164,10 +184,11 @@ private boolean recalled;
             this.keptBytes = 2L * request.frame().readableBytes();
         }
 
-@Override
-protected long blocksNanos() {
-long millis = BlockTimeout.millis(command.spec().name(), command.words());
-return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis); }
+        @Override
+        protected long blocksNanos() {
+            long millis = BlockTimeout.millis(command.spec().name(), command.words());
+            return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+        }
 
         @Override
         protected void answered(ByteBuf reply) {
@@ -177,7 +198,9 @@ return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis); }
             } else {
                 loop.pool().giveBack(connection);
             }
-            if (recalled && connection.protocol().isError(reply) && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
+            if (recalled
+                    && connection.protocol().isError(reply)
+                    && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
                 reply.release();
                 sendAgain(command);
             } else {

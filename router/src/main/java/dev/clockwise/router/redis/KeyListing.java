@@ -35,7 +35,9 @@ final class KeyListing {
 
     private final Planner planner;
 
- KeyListing(Planner planner) { this.planner = planner; }
+    KeyListing(Planner planner) {
+        this.planner = planner;
+    }
 
     void scan(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
         List<Node> nodes = Planner.everyNode(table);
@@ -46,7 +48,7 @@ final class KeyListing {
             pending.error("ERR invalid cursor");
             return;
         }
-        
+
         int index = (int) (cursor & ((1 << NODE_BITS) - 1));
         long version = (cursor >>> NODE_BITS) & ((1 << VERSION_BITS) - 1);
         long here = cursor >>> (NODE_BITS + VERSION_BITS);
@@ -64,7 +66,7 @@ final class KeyListing {
             }
         }
         JoinedReply reply = new JoinedReply(pending, replies -> translated(client, table, index, replies[0]), 1);
- client.send(client.to(nodes.get(index)), reply.call(0, frame, true).countedAs(CommandKind.KEYLESS));
+        client.send(client.to(nodes.get(index)), reply.call(0, frame, true).countedAs(CommandKind.KEYLESS));
     }
 
     private ByteBuf translated(RedisClient client, RoutingTable table, int index, ByteBuf reply) {
@@ -81,7 +83,10 @@ final class KeyListing {
         long at = there == 0 ? index + 1L : index;
         long next = last ? 0 : (there << (NODE_BITS + VERSION_BITS)) | (versionOf(table) << NODE_BITS) | at;
         List<ByteBuf> keys = visible(table, table.active().get(index), elements.get(1));
- return client.writing(out -> { out.array(2).blob(Long.toUnsignedString(next)).array(keys.size()); keys.forEach(out::raw); });
+        return client.writing(out -> {
+            out.array(2).blob(Long.toUnsignedString(next)).array(keys.size());
+            keys.forEach(out::raw);
+        });
     }
 
     private static long versionOf(RoutingTable table) {
@@ -109,7 +114,9 @@ final class KeyListing {
     }
 
     private List<ByteBuf> visible(RoutingTable table, Node node, ByteBuf keys) {
-        return ReplyJoins.elements(keys).stream().filter(key -> isVisible(table, node, ValueParser.parse(key))).toList();
+        return ReplyJoins.elements(keys).stream()
+                .filter(key -> isVisible(table, node, ValueParser.parse(key)))
+                .toList();
     }
 
     private boolean isVisible(RoutingTable table, Node node, Value key) {
@@ -118,14 +125,18 @@ final class KeyListing {
 
     /** Draws a key at each node. If all that were drawn are hidden, it searches their nodes: nil must mean "no keys". */
     void randomKey(RedisClient client, RoutingTable table, PendingReply pending) {
-        List<NodeConnection> nodes = Planner.everyNode(table).stream().map(client::to).toList();
+        List<NodeConnection> nodes =
+                Planner.everyNode(table).stream().map(client::to).toList();
         client.awaitReplies();
-        List<CompletableFuture<Value>> draws = nodes.stream().map(node -> Ask.send(node, "RANDOMKEY")).toList();
+        List<CompletableFuture<Value>> draws =
+                nodes.stream().map(node -> Ask.send(node, "RANDOMKEY")).toList();
         CompletableFuture<?> unused = Stages.all(draws).whenComplete((done, problem) -> {
             List<Value> found = new ArrayList<>();
             List<NodeConnection> unclear = new ArrayList<>();
             for (int i = 0; i < nodes.size(); i++) {
-                Value key = draws.get(i).exceptionally(failed -> new Value.Nothing()).join();
+                Value key = draws.get(i)
+                        .exceptionally(failed -> new Value.Nothing())
+                        .join();
                 if (isVisible(table, nodes.get(i).node(), key)) {
                     found.add(key);
                 } else if (key instanceof Value.Text) {
@@ -141,7 +152,13 @@ final class KeyListing {
     }
 
     /** Replies with one of the keys found. If there is none, it scans on at the first of these nodes. */
-    private void chooseOrSearch(RedisClient client, RoutingTable table, List<Value> found, List<NodeConnection> nodes, String cursor, PendingReply pending) {
+    private void chooseOrSearch(
+            RedisClient client,
+            RoutingTable table,
+            List<Value> found,
+            List<NodeConnection> nodes,
+            String cursor,
+            PendingReply pending) {
         if (!found.isEmpty()) {
             Value.Text key = (Value.Text) found.get(client.loop().random().nextInt(found.size()));
             pending.complete(client.writing(out -> out.blob(key.bytes())));
@@ -149,16 +166,24 @@ final class KeyListing {
             pending.complete(client.writing(RespWriter::nothing));
         } else {
             NodeConnection first = nodes.get(0);
-            CompletableFuture<?> unused = Ask.send(first, "SCAN", cursor, "COUNT", "1000").thenAccept(reply -> {
-                List<Value> page = ((Value.Values) reply).values();
-                String next = page.get(0).toString();
-                List<Value> keys = new ArrayList<>(((Value.Values) page.get(1)).values());
-                keys.removeIf(key -> !isVisible(table, first.node(), key));
-                chooseOrSearch(client, table, keys, nodes.subList(next.equals("0") ? 1 : 0, nodes.size()), next, pending);
-            }).exceptionally(problem -> {
-                pending.error(Ask.Failed.of(problem).error());
-                return null;
-            });
+            CompletableFuture<?> unused = Ask.send(first, "SCAN", cursor, "COUNT", "1000")
+                    .thenAccept(reply -> {
+                        List<Value> page = ((Value.Values) reply).values();
+                        String next = page.get(0).toString();
+                        List<Value> keys = new ArrayList<>(((Value.Values) page.get(1)).values());
+                        keys.removeIf(key -> !isVisible(table, first.node(), key));
+                        chooseOrSearch(
+                                client,
+                                table,
+                                keys,
+                                nodes.subList(next.equals("0") ? 1 : 0, nodes.size()),
+                                next,
+                                pending);
+                    })
+                    .exceptionally(problem -> {
+                        pending.error(Ask.Failed.of(problem).error());
+                        return null;
+                    });
         }
     }
 }

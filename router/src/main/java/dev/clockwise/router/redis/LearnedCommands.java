@@ -35,8 +35,6 @@ final class LearnedCommands {
 
     private static final int LONGEST_WAIT_SECONDS = 64;
 
-
-
     private final FleetLoop loop;
     private volatile CommandTable table = CommandTable.redis7();
 
@@ -62,8 +60,6 @@ final class LearnedCommands {
         return table;
     }
 
-
-
     private void ask(RoutingTable now) {
         List<Node> nodes = now.active();
         asked.retainAll(nodes.stream().map(Endpoint::of).toList());
@@ -77,15 +73,18 @@ final class LearnedCommands {
     /** Asks a node, and later again if it cannot be reached, for as long as the topology has it. */
     private void ask(Node node, int waitSeconds) {
         NodeConnection connection = loop.exclusive(node, RedisProtocol.RESP2);
-        connection.send(new OwnCall(Ask.frame("COMMAND"), reply -> {
-            ByteBuf kept = reply.retain();
-            GlobalEventExecutor.INSTANCE.execute(() -> read(node, kept));
-        }, failure -> loop.after(TimeUnit.SECONDS.toNanos(waitSeconds), () -> askAgain(node, 2 * waitSeconds))));
+        connection.send(new OwnCall(
+                Ask.frame("COMMAND"),
+                reply -> {
+                    ByteBuf kept = reply.retain();
+                    GlobalEventExecutor.INSTANCE.execute(() -> read(node, kept));
+                },
+                failure -> loop.after(TimeUnit.SECONDS.toNanos(waitSeconds), () -> askAgain(node, 2 * waitSeconds))));
         connection.close();
     }
 
     private void askAgain(Node node, int waitSeconds) {
-        if ( asked.contains(Endpoint.of(node))) {
+        if (asked.contains(Endpoint.of(node))) {
             ask(node, Math.min(waitSeconds, LONGEST_WAIT_SECONDS));
         }
     }

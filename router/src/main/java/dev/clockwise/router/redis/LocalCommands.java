@@ -27,7 +27,10 @@ final class LocalCommands {
     void serve(RedisClient client, CommandSpec spec, Request request, PendingReply pending) {
         switch (spec.name()) {
             case "hello" -> login.hello(client, request, pending);
-            case "select" -> { requireDatabaseZero(request); pending.complete(client.writing(out -> out.simple("OK"))); }
+            case "select" -> {
+                requireDatabaseZero(request);
+                pending.complete(client.writing(out -> out.simple("OK")));
+            }
             case "auth" -> login.auth(client, request, pending);
             case "client|setname" -> setName(client, request, pending);
             case "reset" -> reset(client, pending);
@@ -69,8 +72,9 @@ final class LocalCommands {
     }
 
     private static void reset(RedisClient client, PendingReply pending) {
-        client.awaitReplies(); client.transaction().reset();
-        
+        client.awaitReplies();
+        client.transaction().reset();
+
         client.version(RespWriter.RESP2);
         client.name("");
         client.loggedIn(false);
@@ -103,7 +107,8 @@ final class LocalCommands {
 
     static void requireDatabaseZero(Request select) {
         if (!select.is(1, "0")) {
-            throw new RefusedException("ERR SELECT is allowed for database 0 only: the router's nodes have one keyspace");
+            throw new RefusedException(
+                    "ERR SELECT is allowed for database 0 only: the router's nodes have one keyspace");
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.node.Pieces;
 import dev.clockwise.Node;
 import dev.clockwise.router.channels.Subscriptions;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.Pieces;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
@@ -79,7 +79,12 @@ public final class RedisClient extends ClientSession {
 
     @Override
     protected long requestBytes() {
-        return requests.bytes() + transaction.bytes() + commands.blocking.bytes(this) + subscriptions.bytes() + name.length() + (waiting == null ? 0 : Pieces.weight(waiting.frame()));
+        return requests.bytes()
+                + transaction.bytes()
+                + commands.blocking.bytes(this)
+                + subscriptions.bytes()
+                + name.length()
+                + (waiting == null ? 0 : Pieces.weight(waiting.frame()));
     }
 
     @Override
@@ -88,10 +93,13 @@ public final class RedisClient extends ClientSession {
     }
 
     @Override
- protected void inputEnded() { commands.inputEnded(this); super.inputEnded(); }
+    protected void inputEnded() {
+        commands.inputEnded(this);
+        super.inputEnded();
+    }
 
-@Override
- protected void release() {
+    @Override
+    protected void release() {
         commands.left(this);
         transaction.close();
         subscriptions.leaveAll(() -> {});

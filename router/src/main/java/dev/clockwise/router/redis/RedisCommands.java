@@ -41,7 +41,13 @@ public final class RedisCommands {
     private final KeyListing listing;
     private final SubscriptionHub hub;
 
-    RedisCommands(FleetLoop loop, Planner planner, LearnedCommands learned, Scripts scripts, Clients<RedisClient> clients, Admission admission) {
+    RedisCommands(
+            FleetLoop loop,
+            Planner planner,
+            LearnedCommands learned,
+            Scripts scripts,
+            Clients<RedisClient> clients,
+            Admission admission) {
         this.loop = loop;
         this.planner = planner;
         this.learned = learned;
@@ -68,9 +74,11 @@ public final class RedisCommands {
         return client;
     }
 
-    void inputEnded(RedisClient client) { blocking.inputEnded(client); }
+    void inputEnded(RedisClient client) {
+        blocking.inputEnded(client);
+    }
 
- void left(RedisClient client) {
+    void left(RedisClient client) {
         here.remove(client);
         clients.remove(client);
         blocking.left(client);
@@ -80,15 +88,19 @@ public final class RedisCommands {
     boolean serve(RedisClient client, Request request) {
         RoutingTable table = loop.table();
         CommandSpec found = learned.table().find(request);
-        if (found != null && client.inFlight() > 0 && !client.transaction().isOpen() && isServedAlone(client, table, found, request)) {
+        if (found != null
+                && client.inFlight() > 0
+                && !client.transaction().isOpen()
+                && isServedAlone(client, table, found, request)) {
             return false;
         }
         PendingReply pending = client.nextReply();
         Node owner = null;
         try {
             CommandSpec spec = allowed(client, found, request);
-            
-            if (spec.treatment(request) == Treatment.KEYED && !client.transaction().isOpen()) {
+
+            if (spec.treatment(request) == Treatment.KEYED
+                    && !client.transaction().isOpen()) {
                 owner = planner.onlyOwner(table, spec, request);
             }
             if (owner != null) {
@@ -114,7 +126,10 @@ public final class RedisCommands {
         return switch (spec.treatment(request)) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
             case CHANNEL -> client.publishedBy >= 0 && client.publishedBy != table.version();
-            case LOCAL -> spec.name().equals("hello") || spec.name().equals("auth") || spec.name().equals("reset");
+            case LOCAL ->
+                spec.name().equals("hello")
+                        || spec.name().equals("auth")
+                        || spec.name().equals("reset");
             default -> false;
         };
     }
@@ -125,7 +140,8 @@ public final class RedisCommands {
             // A web page can make a browser send commands as lines of an HTTP request.
             if (request.is(0, "post") || request.is(0, "host:")) {
                 client.end();
-                throw new RefusedException("ERR HTTP is not spoken here: the connection is closed, and nothing more is read");
+                throw new RefusedException(
+                        "ERR HTTP is not spoken here: the connection is closed, and nothing more is read");
             }
             throw new RefusedException(learned.table().unknown(request));
         }
@@ -135,14 +151,17 @@ public final class RedisCommands {
         if (!client.isLoggedIn() && !Login.isOpen(spec)) {
             throw new RefusedException(Login.REQUIRED);
         }
-        String refusal = spec.treatment() == Treatment.REFUSED ? spec.refusal() : client.subscriptions().refusal(spec);
+        String refusal = spec.treatment() == Treatment.REFUSED
+                ? spec.refusal()
+                : client.subscriptions().refusal(spec);
         if (!refusal.isEmpty()) {
             throw new RefusedException(refusal);
         }
         return spec;
     }
 
-    private void dispatch(RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+    private void dispatch(
+            RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
         boolean queued = client.transaction().isOpen() && !LocalCommands.isEnd(spec);
         switch (queued ? Treatment.TRANSACTION : spec.treatment(request)) {
             case CHANNEL -> {
@@ -159,7 +178,8 @@ public final class RedisCommands {
                 switch (spec.name()) {
                     case "keys" -> listing.keys(client, table, request, pending);
                     case "randomkey" -> listing.randomKey(client, table, pending);
-                    case "script|kill", "function|kill" -> kill(client, spec, planner.plan(table, spec, request), pending);
+                    case "script|kill", "function|kill" ->
+                        kill(client, spec, planner.plan(table, spec, request), pending);
                     default -> send(client, spec, planner.plan(table, spec, request), pending);
                 }
             }
@@ -175,12 +195,17 @@ public final class RedisCommands {
     /** Sends each part to its node. Their replies become the client's reply. */
     private static void send(RedisClient client, CommandSpec spec, Plan plan, PendingReply pending) {
         // A command for every node changes something if its reply only says that it is done.
-        boolean read = spec.treatment() == Treatment.EVERY ? plan.join() != Gather.FIRST && plan.join() != Gather.ANY : spec.kind() == CommandKind.READ;
+        boolean read = spec.treatment() == Treatment.EVERY
+                ? plan.join() != Gather.FIRST && plan.join() != Gather.ANY
+                : spec.kind() == CommandKind.READ;
         int count = plan.parts().size();
-        JoinedReply joined = count == 1 && plan.join() == Gather.NONE ? null : new JoinedReply(pending, replies -> ReplyJoins.join(spec, plan, replies, client), count);
+        JoinedReply joined = count == 1 && plan.join() == Gather.NONE
+                ? null
+                : new JoinedReply(pending, replies -> ReplyJoins.join(spec, plan, replies, client), count);
         for (int i = 0; i < count; i++) {
             Plan.Part part = plan.parts().get(i);
-            Call call = joined == null ? new RelayedCall(pending, part.frame(), read) : joined.call(i, part.frame(), read);
+            Call call =
+                    joined == null ? new RelayedCall(pending, part.frame(), read) : joined.call(i, part.frame(), read);
             NodeConnection connection = client.to(part.node());
             client.send(connection, call.countedAs(spec.kind()).markedIf(spec.isScript()));
             part.followUps().forEach(followUp -> followUp.accept(connection));
@@ -190,10 +215,14 @@ public final class RedisCommands {
     /** Stops a script. That needs new connections, because the script may hold up a shared one. */
     private void kill(RedisClient client, CommandSpec spec, Plan plan, PendingReply pending) {
         client.awaitReplies();
-        JoinedReply joined = new JoinedReply(pending, replies -> ReplyJoins.join(spec, plan, replies, client), plan.parts().size());
+        JoinedReply joined = new JoinedReply(
+                pending,
+                replies -> ReplyJoins.join(spec, plan, replies, client),
+                plan.parts().size());
         for (int i = 0; i < plan.parts().size(); i++) {
             Plan.Part part = plan.parts().get(i);
-            NodeConnection connection = loop.exclusive(part.node(), RedisProtocol.CONTROL).forClient();
+            NodeConnection connection =
+                    loop.exclusive(part.node(), RedisProtocol.CONTROL).forClient();
             connection.send(joined.call(i, part.frame(), false).countedAs(spec.kind()));
             connection.close();
         }

@@ -1,15 +1,15 @@
 package dev.clockwise.router.redis;
 
-import io.netty.buffer.ByteBufAllocator;
-import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplyJoins {
 
     /** Joins that give a reply although some node gave an error. */
- private static final Set<Gather> TOLERANT = Set.of(Gather.MERGE, Gather.ANY, Gather.INFO);
+    private static final Set<Gather> TOLERANT = Set.of(Gather.MERGE, Gather.ANY, Gather.INFO);
 
- private ReplyJoins() {}
+    private ReplyJoins() {}
 
     /** One reply, which the caller owns. The replies of the parts stay as they are. */
     static ByteBuf join(CommandSpec spec, Plan plan, ByteBuf[] replies, RedisClient client) {
@@ -49,10 +49,6 @@ final class ReplyJoins {
         };
     }
 
-
-
-
-
     /** The first reply that is an error, or the first that is none; null if there is no such. */
     private static @Nullable ByteBuf first(ByteBuf[] replies, boolean error) {
         for (ByteBuf reply : replies) {
@@ -70,8 +66,7 @@ final class ReplyJoins {
             return error.retainedDuplicate();
         }
         String text = error.toString(error.readerIndex() + 1, error.readableBytes() - 3, StandardCharsets.UTF_8);
-        return client.writing(
-                out -> out.error(text + "; " + done + " of " + replies.length + " nodes did their part"));
+        return client.writing(out -> out.error(text + "; " + done + " of " + replies.length + " nodes did their part"));
     }
 
     /** Whether something is done of which it matters where: to keys, or a script that each node is given. */
@@ -91,7 +86,9 @@ final class ReplyJoins {
                 : InfoText.merged(good, replies.length - good.length, client);
     }
 
-    private static boolean isError(ByteBuf reply) { return RedisProtocol.RESP3.isError(reply); }
+    private static boolean isError(ByteBuf reply) {
+        return RedisProtocol.RESP3.isError(reply);
+    }
 
     private static ByteBuf number(ByteBuf[] replies, RedisClient client, LongBinaryOperator together) {
         long result = number(replies[0]);
@@ -124,10 +121,12 @@ final class ReplyJoins {
         if (good != null) {
             return good.retainedDuplicate();
         }
-        return Arrays.stream(replies).filter(error -> !error.toString(StandardCharsets.UTF_8).startsWith("-NOTBUSY")).findFirst().orElse(replies[0]).retainedDuplicate();
+        return Arrays.stream(replies)
+                .filter(error -> !error.toString(StandardCharsets.UTF_8).startsWith("-NOTBUSY"))
+                .findFirst()
+                .orElse(replies[0])
+                .retainedDuplicate();
     }
-
-
 
     private static ByteBuf concatenated(ByteBuf[] replies, RedisClient client) {
         List<ByteBuf> all = new ArrayList<>();
@@ -171,7 +170,8 @@ final class ReplyJoins {
         for (int part = 0; part < replies.length; part++) {
             List<ByteBuf> of = isError(replies[part]) ? List.of() : valuesOf(replies[part], asked[part]);
             elements.add(of);
-            if (isError(replies[part]) && replies[part].toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE ")) {
+            if (isError(replies[part])
+                    && replies[part].toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE ")) {
                 return replies[part].retainedDuplicate();
             }
             bytes += (long) replies[part].readableBytes() * (isError(replies[part]) ? asked[part] : 1);

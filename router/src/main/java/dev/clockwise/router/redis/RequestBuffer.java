@@ -1,7 +1,5 @@
 package dev.clockwise.router.redis;
 
-import java.util.ArrayDeque;
-import java.util.function.LongPredicate;
 import dev.clockwise.router.node.Pieces;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Request;
@@ -9,6 +7,8 @@ import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of a client, read from its bytes: only small ones before it has logged in. Used in its event loop. */
@@ -19,7 +19,6 @@ final class RequestBuffer {
 
     private final boolean loginRequired;
     private final Limits limits;
-
 
     private boolean loggedIn;
     private RequestReader reader;
@@ -37,7 +36,7 @@ final class RequestBuffer {
         this.room = room;
         this.loginRequired = admission.users().areRequired();
         this.limits = limits;
-        
+
         this.loggedIn = !loginRequired;
         this.reader = reader();
     }
@@ -87,7 +86,9 @@ final class RequestBuffer {
     }
 
     /** How much memory it holds, in bytes. */
-    long bytes() { return unread.capacity() + laterBytes + reader.heldBytes(); }
+    long bytes() {
+        return unread.capacity() + laterBytes + reader.heldBytes();
+    }
 
     /** Whether bytes of a request are there that is not whole, once all that are have been read. */
     boolean isAmidRequest() {

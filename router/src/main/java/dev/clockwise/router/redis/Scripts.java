@@ -1,28 +1,29 @@
 package dev.clockwise.router.redis;
 
-import java.util.List;
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.wire.resp.Value;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.Iterator;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.clockwise.Node;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.fleet.TableWatcher;
-import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.protocol.Ask;
-import dev.clockwise.router.protocol.RedisProtocol;
-import dev.clockwise.wire.resp.Value;
-import dev.clockwise.router.node.Failure;
+
 /**
  * Gives a joining node the scripts and functions that the others have. Redis cannot list its scripts, so the router remembers
  * those of SCRIPT LOAD. Functions are read from another node. Any thread may tell of scripts; the rest runs in one event loop.
@@ -56,7 +57,9 @@ final class Scripts implements TableWatcher {
             bytes += script.bytes().length;
         }
         loaded.add(script);
-        for (Iterator<Value.Text> oldest = loaded.iterator(); bytes > MOST_BYTES || loaded.size() > MOST; oldest.remove()) {
+        for (Iterator<Value.Text> oldest = loaded.iterator();
+                bytes > MOST_BYTES || loaded.size() > MOST;
+                oldest.remove()) {
             bytes -= oldest.next().bytes().length;
         }
     }
@@ -72,7 +75,8 @@ final class Scripts implements TableWatcher {
 
     @Override
     public CompletableFuture<Void> prepare(RoutingTable next) {
-        return Stages.all(joining(next).stream().map(node -> carry(present, node)).toList());
+        return Stages.all(
+                joining(next).stream().map(node -> carry(present, node)).toList());
     }
 
     /** Carries again, because clients may have loaded more while the table was on its way. */
@@ -89,7 +93,8 @@ final class Scripts implements TableWatcher {
     }
 
     private static boolean isActive(Node node, RoutingTable table) {
-        return Endpoint.of(node).isIn(table.topology()) && table.topology().node(node.id()).orElseThrow().isActive();
+        return Endpoint.of(node).isIn(table.topology())
+                && table.topology().node(node.id()).orElseThrow().isActive();
     }
 
     private void carryUntilDone(RoutingTable before, Node node) {
@@ -108,7 +113,10 @@ final class Scripts implements TableWatcher {
                 .sorted(Comparator.comparing(node -> loop.shared(node).stream().noneMatch(NodeConnection::isReady)))
                 .toList();
         CompletableFuture<Void> scripts = load(to, "SCRIPT", remembered());
-        return donors.isEmpty() ? scripts : CompletableFuture.allOf(scripts, libraries(donors.get(0)).thenCompose(code -> load(to, "FUNCTION", code)));
+        return donors.isEmpty()
+                ? scripts
+                : CompletableFuture.allOf(
+                        scripts, libraries(donors.get(0)).thenCompose(code -> load(to, "FUNCTION", code)));
     }
 
     /** The code of a node's libraries. Unlike FUNCTION DUMP, code fits each version of Redis. */
@@ -129,10 +137,12 @@ final class Scripts implements TableWatcher {
     }
 
     private static List<Value.Text> code(Value libraries) {
-        return ((Value.Values) libraries).values().stream()
-                .map(library -> ((Value.Values) library).values())
-                .map(fields -> (Value.Text) fields.get(fields.lastIndexOf(new Value.Text(Ask.bytes("library_code"))) + 1))
-                .toList();
+        return ((Value.Values) libraries)
+                .values().stream()
+                        .map(library -> ((Value.Values) library).values())
+                        .map(fields -> (Value.Text)
+                                fields.get(fields.lastIndexOf(new Value.Text(Ask.bytes("library_code"))) + 1))
+                        .toList();
     }
 
     /** A library that is there stays: a router that is late must not replace a newer one. */
@@ -140,22 +150,30 @@ final class Scripts implements TableWatcher {
         NodeConnection connection = loop.exclusive(to, RedisProtocol.CONTROL);
         List<CompletableFuture<?>> answers = new ArrayList<>();
         for (Value.Text body : bodies) {
-            answers.add(Ask.send(connection, Ask.bytes(command), Ask.bytes("LOAD"), body.bytes()).exceptionally(problem -> {
-                Ask.Failed failed = Ask.Failed.of(problem);
-                if (mayPass(failed)) {
-                    throw failed;
-                }
-                if (!failed.error().contains("already exists") && !failed.error().contains("compiling script")) {
-                    LOG.warn("joining node {} refused {} LOAD: {}", to.quotedId(), command, Failure.shown(failed.error()));
-                }
-                return body;
-            }));
+            answers.add(Ask.send(connection, Ask.bytes(command), Ask.bytes("LOAD"), body.bytes())
+                    .exceptionally(problem -> {
+                        Ask.Failed failed = Ask.Failed.of(problem);
+                        if (mayPass(failed)) {
+                            throw failed;
+                        }
+                        if (!failed.error().contains("already exists")
+                                && !failed.error().contains("compiling script")) {
+                            LOG.warn(
+                                    "joining node {} refused {} LOAD: {}",
+                                    to.quotedId(),
+                                    command,
+                                    Failure.shown(failed.error()));
+                        }
+                        return body;
+                    }));
         }
         connection.close();
         return Stages.all(answers);
     }
 
     private static boolean mayPass(Ask.Failed failed) {
-        return !failed.wasAnswered() || failed.error().startsWith("BUSY ") || failed.error().startsWith("LOADING ");
+        return !failed.wasAnswered()
+                || failed.error().startsWith("BUSY ")
+                || failed.error().startsWith("LOADING ");
     }
 }

@@ -56,8 +56,8 @@ final class Transaction {
 
     private boolean watching;
 
-/** HELLO has changed the protocol of the connection, so nobody else can use it. */
-private boolean switched;
+    /** HELLO has changed the protocol of the connection, so nobody else can use it. */
+    private boolean switched;
 
     /** A script was queued. Its error can hold line ends, and then more bytes follow the reply to EXEC. */
     private boolean scripted;
@@ -151,7 +151,8 @@ private boolean switched;
         }
         if (!moved) {
             if (bytes + request.frame().readableBytes() > MOST_EARLY) {
-                throw new RefusedException("ERR the commands of a transaction before its first key must have at most " + MOST_EARLY + " bytes together: name a key first");
+                throw new RefusedException("ERR the commands of a transaction before its first key must have at most "
+                        + MOST_EARLY + " bytes together: name a key first");
             }
             bytes += request.frame().readableBytes() + KEY_OVERHEAD;
             early.add(ByteBufUtil.getBytes(request.frame()));
@@ -169,7 +170,8 @@ private boolean switched;
             default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(spec.name());
         };
         if (!allowed) {
-            throw new RefusedException("ERR command '" + spec.name() + "' is refused in a transaction: " + spec.treatment().words() + ", and a transaction has one node");
+            throw new RefusedException("ERR command '" + spec.name() + "' is refused in a transaction: "
+                    + spec.treatment().words() + ", and a transaction has one node");
         }
     }
 
@@ -205,7 +207,8 @@ private boolean switched;
             } else if (moved && watching) {
                 pending.complete(client.writing(RespWriter::nothingOfArray));
             } else if (moved) {
-                pending.error("EXECABORT Transaction discarded because one of its keys moved to another node: nothing was done; send it again");
+                pending.error(
+                        "EXECABORT Transaction discarded because one of its keys moved to another node: nothing was done; send it again");
             } else if (pinned == null && early.isEmpty()) {
                 pending.complete(client.writing(out -> out.array(0)));
             } else {
@@ -239,7 +242,8 @@ private boolean switched;
         open = false;
         watching = false;
         spoiled = false;
-        moved = false; switched = false;
+        moved = false;
+        switched = false;
         scripted = false;
         lost = "";
         early.clear();
@@ -253,7 +257,10 @@ private boolean switched;
         pinned = null;
         if (to != null) {
             boolean reusable = !switched;
-            to.send(new OwnCall(Ask.frame(open ? "DISCARD" : "UNWATCH"), reply -> giveBack(to, reusable, reply), failure -> to.abort()));
+            to.send(new OwnCall(
+                    Ask.frame(open ? "DISCARD" : "UNWATCH"),
+                    reply -> giveBack(to, reusable, reply),
+                    failure -> to.abort()));
         }
     }
 
@@ -275,12 +282,17 @@ private boolean switched;
 
     /** Sends a command whose reply the client does not get. */
     private void tell(NodeConnection to, ByteBuf frame) {
-        Call call = new OwnCall(frame, reply -> {
-            if (to.protocol().isError(reply) && open && pinned == to) {
-                spoil();
-                lost = reply.toString(StandardCharsets.UTF_8).substring(1).strip();
-            }
-        }, failure -> lose(to, failure));
+        Call call = new OwnCall(
+                frame,
+                reply -> {
+                    if (to.protocol().isError(reply) && open && pinned == to) {
+                        spoil();
+                        lost = reply.toString(StandardCharsets.UTF_8)
+                                .substring(1)
+                                .strip();
+                    }
+                },
+                failure -> lose(to, failure));
         to.send(call.countedAs(CommandKind.KEYLESS));
     }
 

@@ -21,19 +21,24 @@ final class CrossNodeErrors {
     private CrossNodeErrors() {}
 
     /** For the keys of one command, with the node of each. */
-    static RefusedException inCommand(RoutingTable table, CommandSpec spec, Request request, KeyPositions keys, List<Node> nodes) {
+    static RefusedException inCommand(
+            RoutingTable table, CommandSpec spec, Request request, KeyPositions keys, List<Node> nodes) {
         String where = IntStream.range(0, Math.min(SHOWN_KEYS, keys.size()))
-                .mapToObj(i -> shown(request, keys.argument(i)) + " at " + nodes.get(i).id())
-                .collect(Collectors.joining(", ", "", keys.size() > SHOWN_KEYS ? " and " + (keys.size() - SHOWN_KEYS) + " more" : ""));
+                .mapToObj(i ->
+                        shown(request, keys.argument(i)) + " at " + nodes.get(i).id())
+                .collect(Collectors.joining(
+                        ", ", "", keys.size() > SHOWN_KEYS ? " and " + (keys.size() - SHOWN_KEYS) + " more" : ""));
         String what = nodes.stream().distinct().count() == 1
                 ? "are at one node by chance only (" + where + "), and the next topology may part them"
                 : "live at several nodes (" + where + ")";
-        return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + what + ": " + remedy(table) + ", or send a command for each");
+        return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + what + ": " + remedy(table)
+                + ", or send a command for each");
     }
 
     /** For a command whose keys are not at the node of its transaction. */
     static RefusedException inTransaction(RoutingTable table, CommandSpec spec, Node pinned, Node other) {
-        return new RefusedException("CROSSNODE a transaction has one node, " + pinned.id() + ", and a key of '" + spec.name() + "' lives at " + other.id() + ": " + remedy(table));
+        return new RefusedException("CROSSNODE a transaction has one node, " + pinned.id() + ", and a key of '"
+                + spec.name() + "' lives at " + other.id() + ": " + remedy(table));
     }
 
     /** What brings keys together. */

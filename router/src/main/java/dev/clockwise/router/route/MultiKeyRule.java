@@ -1,6 +1,5 @@
 package dev.clockwise.router.route;
 
-
 /** Which keys one command may have that is not cut by its keys. */
 public enum MultiKeyRule {
     /**

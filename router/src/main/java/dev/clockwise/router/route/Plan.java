@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  * @param join how their replies become one; {@link Gather#NONE} if the only reply is passed on as it is
  * @param partOfKey the part of each key, if the request was cut by its keys; else empty
  */
-public record Plan(List<Part> parts, Gather join, @SuppressWarnings("ArrayRecordComponent") int[] partOfKey) {
+public record Plan(
+        List<Part> parts,
+        Gather join,
+        @SuppressWarnings("ArrayRecordComponent") int[] partOfKey) {
 
     /**
      * What one node is sent.

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Planner {
     /** What a client gets if no node owns a key. */
-    public static final String NO_OWNER = "NODEDOWN no node has a weight above 0, so no key has an owner: give one a weight";
+    public static final String NO_OWNER =
+            "NODEDOWN no node has a weight above 0, so no key has an owner: give one a weight";
 
     private static final byte[] FENCE = Ask.bytes(Fence.KEY);
     private static final int[] UNCUT = {};
@@ -63,9 +64,15 @@ public final class Planner {
     /** Turns a request into parts. The request stays the caller's. */
     public Plan plan(RoutingTable table, CommandSpec spec, Request request) {
         if (spec.treatment() == Treatment.EVERY) {
-            return new Plan(everyNode(table).stream().map(node -> whole(node, request, List.of())).toList(), spec.gather(), UNCUT);
+            return new Plan(
+                    everyNode(table).stream()
+                            .map(node -> whole(node, request, List.of()))
+                            .toList(),
+                    spec.gather(),
+                    UNCUT);
         }
-        List<Route.To> routes = routes(table, spec, request, spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.WRITE);
+        List<Route.To> routes = routes(
+                table, spec, request, spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.WRITE);
         if (spec.treatment() != Treatment.SPLIT) {
             requireTogether(table, spec, request, routes, rule);
         } else if (!areAtOneNode(routes)) {
@@ -88,7 +95,8 @@ public final class Planner {
      * @param pinned the transaction's node so far; null if it has none
      * @return {@code pinned} if the command has no key
      */
-    public @Nullable Node transactionNode(RoutingTable table, CommandSpec spec, Request request, @Nullable Node pinned) {
+    public @Nullable Node transactionNode(
+            RoutingTable table, CommandSpec spec, Request request, @Nullable Node pinned) {
         List<Route.To> routes = routes(table, spec, request, KeyPolicy.Use.STAY);
         if (routes.isEmpty()) {
             return pinned;
@@ -103,7 +111,8 @@ public final class Planner {
 
     /** Whether this node, at this address, serves a key now. */
     public boolean serves(RoutingTable table, Node node, byte[] key, KeyPolicy.Use use) {
-        return !Arrays.equals(key, FENCE) && Endpoint.of(server(table, policy, key, use)).equals(Endpoint.of(node));
+        return !Arrays.equals(key, FENCE)
+                && Endpoint.of(server(table, policy, key, use)).equals(Endpoint.of(node));
     }
 
     /** The node that serves a key now; {@link Node#NONE} if none does. Safe for any thread. */
@@ -123,7 +132,9 @@ public final class Planner {
     /** Copies of a request's keys, or of its channels. */
     public List<byte[]> keysOf(CommandSpec spec, Request request) {
         findKeys(spec, request);
-        return IntStream.range(0, keys.size()).mapToObj(i -> copy(request, keys.argument(i))).toList();
+        return IntStream.range(0, keys.size())
+                .mapToObj(i -> copy(request, keys.argument(i)))
+                .toList();
     }
 
     /** A node for a command without keys. */
@@ -156,7 +167,9 @@ public final class Planner {
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             Node owner = owner(table, request, keys.argument(i));
-            Route route = policy.ownersServe(table) ? new Route.To(owner, null) : policy.route(table, owner, copy(request, keys.argument(i)), use);
+            Route route = policy.ownersServe(table)
+                    ? new Route.To(owner, null)
+                    : policy.route(table, owner, copy(request, keys.argument(i)), use);
             if (route instanceof Route.Refused refused) {
                 throw new RefusedException(refused.error());
             }
@@ -170,7 +183,8 @@ public final class Planner {
         byte[] key = length <= scratch.length ? scratch : new byte[length];
         request.frame().getBytes(request.start(argument), key, 0, length);
         if (length == FENCE.length && Arrays.equals(key, 0, length, FENCE, 0, length)) {
-            throw new RefusedException("ERR key '" + Fence.KEY + "' is reserved: nodes keep there which routers they let in; choose another key");
+            throw new RefusedException("ERR key '" + Fence.KEY
+                    + "' is reserved: nodes keep there which routers they let in; choose another key");
         }
         return require(table.placement().owner(key, 0, length));
     }
@@ -182,9 +196,16 @@ public final class Planner {
         return node;
     }
 
-    private void requireTogether(RoutingTable table, CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule by) {
-        if (routes.size() > 1 && !(areAtOneNode(routes) && (by == MultiKeyRule.SAME_NODE || haveOneTag(table, request)))) {
-            throw CrossNodeErrors.inCommand(table, spec, request, keys, routes.stream().map(Route.To::node).toList());
+    private void requireTogether(
+            RoutingTable table, CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule by) {
+        if (routes.size() > 1
+                && !(areAtOneNode(routes) && (by == MultiKeyRule.SAME_NODE || haveOneTag(table, request)))) {
+            throw CrossNodeErrors.inCommand(
+                    table,
+                    spec,
+                    request,
+                    keys,
+                    routes.stream().map(Route.To::node).toList());
         }
     }
 
@@ -199,7 +220,8 @@ public final class Planner {
 
     private boolean haveOneTag(RoutingTable table, Request request) {
         byte[] first = hashedPart(table, copy(request, keys.argument(0)));
-        return IntStream.range(1, keys.size()).allMatch(i -> Arrays.equals(first, hashedPart(table, copy(request, keys.argument(i)))));
+        return IntStream.range(1, keys.size())
+                .allMatch(i -> Arrays.equals(first, hashedPart(table, copy(request, keys.argument(i)))));
     }
 
     private static byte[] hashedPart(RoutingTable table, byte[] key) {
@@ -214,14 +236,18 @@ public final class Planner {
     private Plan cut(CommandSpec spec, Request request, List<Route.To> routes) {
         Map<String, List<Integer>> keysOfNode = new LinkedHashMap<>();
         for (int key = 0; key < routes.size(); key++) {
-            keysOfNode.computeIfAbsent(routes.get(key).node().id(), id -> new ArrayList<>()).add(key);
+            keysOfNode
+                    .computeIfAbsent(routes.get(key).node().id(), id -> new ArrayList<>())
+                    .add(key);
         }
         List<Plan.Part> parts = new ArrayList<>();
         int[] partOfKey = new int[routes.size()];
         for (List<Integer> its : keysOfNode.values()) {
             List<Route.To> itsRoutes = new ArrayList<>(its.size());
             ByteBuf frame = request.frame().alloc().ioBuffer(32 + 64 * its.size());
-            RespWriter out = new RespWriter(frame, RespWriter.RESP2).array(1 + spec.step() * its.size()).blob(request.argument(0));
+            RespWriter out = new RespWriter(frame, RespWriter.RESP2)
+                    .array(1 + spec.step() * its.size())
+                    .blob(request.argument(0));
             for (int key : its) {
                 partOfKey[key] = parts.size();
                 itsRoutes.add(routes.get(key));

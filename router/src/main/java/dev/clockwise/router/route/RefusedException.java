@@ -1,6 +1,5 @@
 package dev.clockwise.router.route;
 
-
 /** A request cannot be served, and nothing of it was sent. */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -30,7 +30,7 @@ final class StandInWrites {
     private static final byte[] FLUSHALL = "FLUSHALL".getBytes(StandardCharsets.US_ASCII);
 
     private final Duration life;
- private final Ticker clock;
+    private final Ticker clock;
     /** By the id of the stand-in. */
     private final Map<String, Set<ByteBuffer>> keys = new HashMap<>();
 
@@ -41,7 +41,9 @@ final class StandInWrites {
     /** Nobody stands in for the node before this time . */
     private long barredUntil;
 
-    StandInWrites(Duration life, Ticker clock) { this.clock = clock; this.barredUntil = clock.nanoTime();
+    StandInWrites(Duration life, Ticker clock) {
+        this.clock = clock;
+        this.barredUntil = clock.nanoTime();
         this.life = life;
     }
 

@@ -45,8 +45,6 @@ public final class StandIns implements KeyPolicy, Readmission {
      * come after 3: the connection that deletes has ended those before it at the node.
      */
 
-
-
     private static final Logger LOG = LoggerFactory.getLogger(StandIns.class);
 
     /** Does what {@code PEXPIRE … LT} does, which Redis has only from 7.0 on. */
@@ -55,7 +53,6 @@ public final class StandIns implements KeyPolicy, Readmission {
 
     private final AtomicBoolean warned = new AtomicBoolean();
     private final Ticker clock;
-
 
     private final Duration life;
     private final Map<String, StandInWrites> written = new ConcurrentHashMap<>();
@@ -67,15 +64,10 @@ public final class StandIns implements KeyPolicy, Readmission {
      *
      * @param life how long what is written at a stand-in lives there at most
      */
-    public StandIns(Duration life, Ticker clock) { this.clock = clock;
+    public StandIns(Duration life, Ticker clock) {
+        this.clock = clock;
         this.life = life;
     }
-
-
-
-
-
-
 
     @Override
     public boolean ownersServe(RoutingTable table) {
@@ -92,10 +84,13 @@ public final class StandIns implements KeyPolicy, Readmission {
         }
         StandInWrites earlier = written.get(owner.id());
         if (earlier != null && earlier.isBarred()) {
-            return refused(owner, "is down, and what other nodes have of its keys from the last time may be stale:"
-                    + " nothing was sent; try again in " + life.toSeconds() + " s");
+            return refused(
+                    owner,
+                    "is down, and what other nodes have of its keys from the last time may be stale:"
+                            + " nothing was sent; try again in " + life.toSeconds() + " s");
         }
-        for (Node next : table.placement().owners(key, 0, key.length, table.active().size())) {
+        for (Node next :
+                table.placement().owners(key, 0, key.length, table.active().size())) {
             if (table.isReturning(next)) {
                 return returning(next);
             }
@@ -116,31 +111,28 @@ public final class StandIns implements KeyPolicy, Readmission {
 
     /** Remembers a key that was written at a stand-in, and shortens its life there. */
     private void wrote(Node owner, NodeConnection standIn, byte[] key) {
-        written.computeIfAbsent(owner.id(), any -> new StandInWrites(life, clock)).wrote(standIn.node(), key);
+        written.computeIfAbsent(owner.id(), any -> new StandInWrites(life, clock))
+                .wrote(standIn.node(), key);
         byte[] millis = Ask.bytes(Long.toString(life.toMillis()));
         CompletableFuture<?> unused = Ask.send(standIn, Ask.bytes("EVAL"), SHORTEN_LIFE, Ask.bytes("1"), key, millis)
                 // The node may forbid scripts.
                 .exceptionallyCompose(problem -> Ask.send(standIn, Ask.bytes("PEXPIRE"), key, millis, Ask.bytes("LT")))
                 .whenComplete((done, problem) -> {
                     if (problem != null && Ask.Failed.of(problem).wasAnswered() && !warned.getAndSet(true)) {
-                        LOG.warn("keys at stand-in {} do not expire ({}): allow EVAL and PEXPIRE there", standIn.node().quotedId(), Ask.Failed.of(problem).error());
+                        LOG.warn(
+                                "keys at stand-in {} do not expire ({}): allow EVAL and PEXPIRE there",
+                                standIn.node().quotedId(),
+                                Ask.Failed.of(problem).error());
                     }
                 });
     }
-
-
-
-
-
-
-
-
 
     @Override
     public CompletionStage<Void> readmit(Fleet fleet, Node node) {
         FleetLoop first = fleet.loops().get(0);
         // A loop may be just about to write at a stand-in, so wait for all loops first.
- return settled(fleet, List.of()).thenComposeAsync(done -> forgetElsewhere(fleet, node), first.loop())
+        return settled(fleet, List.of())
+                .thenComposeAsync(done -> forgetElsewhere(fleet, node), first.loop())
                 .thenComposeAsync(done -> forgetForOthers(fleet, node), first.loop())
                 .thenComposeAsync(done -> payDebt(first, node), first.loop());
     }
@@ -222,7 +214,8 @@ public final class StandIns implements KeyPolicy, Readmission {
         for (Node at : now.active()) {
             if (now.isOut(at)) {
                 for (byte[] key : writes.writtenAt(at)) {
-                    debts.computeIfAbsent(at.id(), any -> new StandInWrites(life, clock)).wrote(at, key);
+                    debts.computeIfAbsent(at.id(), any -> new StandInWrites(life, clock))
+                            .wrote(at, key);
                 }
             } else if (writes.hasWritten(at) && !done.contains(at)) {
                 back.add(writes.forget(first.to(at), at));
@@ -235,9 +228,10 @@ public final class StandIns implements KeyPolicy, Readmission {
     private static CompletableFuture<Void> settled(Fleet fleet, List<Node> nodes) {
         return fleet.inEachLoop(loop -> {
             RoutingTable unused = loop.table();
-            return Stages.all(nodes.stream().flatMap(node -> loop.shared(node).stream()).map(connection -> Ask.send(connection, "PING")).toList());
+            return Stages.all(nodes.stream()
+                    .flatMap(node -> loop.shared(node).stream())
+                    .map(connection -> Ask.send(connection, "PING"))
+                    .toList());
         });
     }
-
-
 }

@@ -50,7 +50,13 @@ class NodeLinkTest {
         }) {
             Losses losses = new Losses();
             EmbeddedChannel channel = new EmbeddedChannel();
-            NodeLink link = new NodeLink(losses, new LoopFlush(channel.eventLoop()), RedisProtocol.RESP2, Limits.DEFAULT, Memory.UNBOUNDED, Ticker.systemTicker());
+            NodeLink link = new NodeLink(
+                    losses,
+                    new LoopFlush(channel.eventLoop()),
+                    RedisProtocol.RESP2,
+                    Limits.DEFAULT,
+                    Memory.UNBOUNDED,
+                    Ticker.systemTicker());
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
             assertThat(losses.why).containsExactly("TLS with it failed: Received fatal alert: certificate_required");

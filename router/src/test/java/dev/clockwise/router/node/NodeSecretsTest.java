@@ -49,33 +49,50 @@ class NodeSecretsTest {
         NodeAddress address = NodeAddress.of(Node.of("a").withAddress("redis://someone:s3cret@10.0.0.1"));
         List<String> why = new ArrayList<>();
         List<Call> calls = RedisProtocol.RESP2.greet(new NodeProtocol.Greeting() {
-@Override public NodeAddress address() { return address; }
+            @Override
+            public NodeAddress address() {
+                return address;
+            }
 
-@Override public String name() { return "router"; }
+            @Override
+            public String name() {
+                return "router";
+            }
 
-@Override public long topologyVersion() { return 1; }
+            @Override
+            public long topologyVersion() {
+                return 1;
+            }
 
-@Override public CompletableFuture<Long> storedVersion() { return new CompletableFuture<>(); }
-@Override public void send(Call call) {}
+            @Override
+            public CompletableFuture<Long> storedVersion() {
+                return new CompletableFuture<>();
+            }
 
-@Override public void busy() {}
+            @Override
+            public void send(Call call) {}
 
-                    @Override
-                    public void identified(ConnectionId identity) {}
+            @Override
+            public void busy() {}
 
-                    @Override
-                    public void accepted() {}
+            @Override
+            public void identified(ConnectionId identity) {}
 
-                    @Override
-                    public void refused(String reason) {
-                        why.add(reason);
-                    }
-                });
+            @Override
+            public void accepted() {}
+
+            @Override
+            public void refused(String reason) {
+                why.add(reason);
+            }
+        });
         Call first = calls.get(0);
         first.answer(
                 Unpooled.copiedBuffer(
                         "-ERR unknown command 'AUTH', with args beginning with: 'someone' 's3cret'\r\n",
-                        StandardCharsets.UTF_8), true, 0);
+                        StandardCharsets.UTF_8),
+                true,
+                0);
         calls.stream().skip(1).forEach(call -> call.fail(new Failure(Failure.Kind.DOWN, "closed")));
         assertThat(why).hasSize(1);
         assertThat(why.get(0)).contains("unknown command").doesNotContain("s3cret");

@@ -14,7 +14,8 @@ class PiecesTest {
     }
 
     private static ByteBuf join(ByteBuf unread, int count, int most) {
-        return Pieces.join(ByteBufAllocator.DEFAULT, unread, bytes(count), Pieces.aim(unread, 2L * unread.readableBytes(), most));
+        return Pieces.join(
+                ByteBufAllocator.DEFAULT, unread, bytes(count), Pieces.aim(unread, 2L * unread.readableBytes(), most));
     }
 
     @Test

@@ -110,29 +110,25 @@ class GatheringTest {
             Topology topology = Topology.of(
                     RingRule.NATIVE.withTag(HashTag.BRACES),
                     List.of(
-                            Node.of("a")
-                                    .withAddress("redis://127.0.0.1:"
-                                            + node.port()),
+                            Node.of("a").withAddress("redis://127.0.0.1:" + node.port()),
                             Node.of("b").withAddress("redis://127.0.0.1:" + silent.getLocalPort())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
             NodeOptions patient = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
             try (StoreSource source = TopologySource.open(file);
-                    RedisRouter router = new RedisRouter(source, loops, FleetOptions.of(patient), FailurePolicy.STAND_IN_LIFE);
-                    Socket direct = new Socket(
-                            InetAddress.getLoopbackAddress(), node.port())) {
-                Fleet fleet = router.fleet(); String good = key(fleet, "a");
+                    RedisRouter router =
+                            new RedisRouter(source, loops, FleetOptions.of(patient), FailurePolicy.STAND_IN_LIFE);
+                    Socket direct = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+                Fleet fleet = router.fleet();
+                String good = key(fleet, "a");
                 ByteBuf set = request("SET " + good + " " + "v".repeat(VALUE_BYTES));
                 set.readBytes(direct.getOutputStream(), set.readableBytes()).release();
                 assertThat(direct.getInputStream().readNBytes(5))
                         .isEqualTo("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
                 FleetLoop loop = fleet.loops().get(0);
-                
+
                 Sink sink = new Sink();
-                RedisClient session = in(
-                        loop,
-                        () -> router.commands(loop, Admission.OPEN).open(
-                                Limits.DEFAULT,
-                                sink));
+                RedisClient session =
+                        in(loop, () -> router.commands(loop, Admission.OPEN).open(Limits.DEFAULT, sink));
                 ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));
                 in(loop, () -> {
                     session.received(request);

@@ -1,32 +1,32 @@
 package dev.clockwise.server.admin;
 
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.buffer.Unpooled;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.util.Objects;
-import dev.clockwise.server.OpenFiles;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.clockwise.server.OpenFiles;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers operators over HTTP, and serves the page. It changes nothing in the router or its nodes. 
+ * Answers operators over HTTP, and serves the page. It changes nothing in the router or its nodes.
  * Operators and the page have a {@link Lane} each, so neither waits for the other. Safe for any thread.
  */
 public final class Admin implements AutoCloseable {
@@ -122,7 +122,10 @@ public final class Admin implements AutoCloseable {
         facts.forEach((path, page) ->
                 pages.put(path, lane.of(query -> page.answer(query).withGzip())));
         if (mayStartRedis) {
-            pages.put(RUN, new Lane(1, Math.min(RUNS, connections / 4)).of(query -> LessonPages.run(query, lessonRedis).withGzip()));
+            pages.put(
+                    RUN,
+                    new Lane(1, Math.min(RUNS, connections / 4))
+                            .of(query -> LessonPages.run(query, lessonRedis).withGzip()));
         }
     }
 
@@ -147,7 +150,9 @@ public final class Admin implements AutoCloseable {
     private FullHttpResponse serve(HttpRequest request) {
         Answer answer;
         try {
-            answer = request.decoderResult().isSuccess() ? answer(request) : unreadable(request.decoderResult().cause());
+            answer = request.decoderResult().isSuccess()
+                    ? answer(request)
+                    : unreadable(request.decoderResult().cause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             answer = Answer.error(503, "it is about to end");
@@ -165,7 +170,10 @@ public final class Admin implements AutoCloseable {
     private static Answer unreadable(Throwable why) {
         Answer answer = why instanceof TooLongHttpLineException
                 ? Answer.error(414, "what is asked for must have at most " + HttpListener.LONGEST_LINE + " characters")
-                : Answer.error(400, "the request must be valid HTTP, with at most " + HttpListener.LONGEST_HEADERS + " bytes of headers");
+                : Answer.error(
+                        400,
+                        "the request must be valid HTTP, with at most " + HttpListener.LONGEST_HEADERS
+                                + " bytes of headers");
         return answer.with("Connection", "close");
     }
 
@@ -198,7 +206,9 @@ public final class Admin implements AutoCloseable {
         headers.set("Content-Security-Policy", PageFiles.POLICY);
         answer.headers().forEach(headers::set);
         boolean hasBody = asked.contains("Content-Length") || asked.contains("Transfer-Encoding");
-        if (hasBody || !HttpUtil.isKeepAlive(request) || !request.protocolVersion().isKeepAliveDefault()) {
+        if (hasBody
+                || !HttpUtil.isKeepAlive(request)
+                || !request.protocolVersion().isKeepAliveDefault()) {
             headers.set("Connection", "close");
         }
         byte[] body = answer.body();

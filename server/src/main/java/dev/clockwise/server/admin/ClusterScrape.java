@@ -13,7 +13,11 @@ import java.util.List;
  * @param counts what became of calls to each node
  */
 record ClusterScrape(
-        ServedCluster cluster, RoutingTable table, List<LoopAnswer> answers, List<NodeFacts> states, List<NodeCounts> counts) {
+        ServedCluster cluster,
+        RoutingTable table,
+        List<LoopAnswer> answers,
+        List<NodeFacts> states,
+        List<NodeCounts> counts) {
 
     /** Asks all event loops of all clusters at once. */
     static List<ClusterScrape> of(List<ServedCluster> clusters) throws InterruptedException {

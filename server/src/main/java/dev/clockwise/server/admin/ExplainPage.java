@@ -58,10 +58,11 @@ final class ExplainPage implements Page {
         });
     }
 
-/** The id of the node that the key's commands go to now; null if it cannot be reached. */
-private static @Nullable String servedBy(Node server, Map<String, NodeFacts> facts) {
-NodeFacts of = server.isNone() ? null : facts.get(server.id());
-return of == null || !of.isUp() ? null : server.id(); }
+    /** The id of the node that the key's commands go to now; null if it cannot be reached. */
+    private static @Nullable String servedBy(Node server, Map<String, NodeFacts> facts) {
+        NodeFacts of = server.isNone() ? null : facts.get(server.id());
+        return of == null || !of.isUp() ? null : server.id();
+    }
 
     /** The key that a query names. */
     static byte[] key(Query query) {

@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin;
 
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -42,7 +42,8 @@ final class Gate {
                     .with("Allow", String.join(", ", methods));
         }
         if (method.equals("POST") && !isSameOrigin(headers)) {
-            return Answer.error(403, "a page of another origin may not POST: use the admin's own page; nothing was run");
+            return Answer.error(
+                    403, "a page of another origin may not POST: use the admin's own page; nothing was run");
         }
         return null;
     }

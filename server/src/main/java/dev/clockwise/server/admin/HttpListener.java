@@ -1,6 +1,5 @@
 package dev.clockwise.server.admin;
 
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.server.ListenRefusal;
 import dev.clockwise.server.front.TlsFiles;
@@ -10,6 +9,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -49,7 +49,8 @@ final class HttpListener implements AutoCloseable {
     private static final Duration AFTER_ANSWER = Duration.ofSeconds(30);
 
     private final EventLoops loop = EventLoops.start("clockwise-admin-http", 1);
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DefaultThreadFactory("clockwise-admin", true));
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("clockwise-admin", true));
     private final Function<HttpRequest, FullHttpResponse> answers;
     private final int most;
     private final InetSocketAddress address;
@@ -91,7 +92,8 @@ final class HttpListener implements AutoCloseable {
             handler.setCloseNotifyFlushTimeoutMillis(1); // a peer that does not read must not keep its descriptor
             channel.pipeline().addLast(handler);
         }
-        HttpDecoderConfig limits = new HttpDecoderConfig().setMaxInitialLineLength(LONGEST_LINE).setMaxHeaderSize(LONGEST_HEADERS);
+        HttpDecoderConfig limits =
+                new HttpDecoderConfig().setMaxInitialLineLength(LONGEST_LINE).setMaxHeaderSize(LONGEST_HEADERS);
         channel.pipeline().addLast(new HttpRequestDecoder(limits), new HttpResponseEncoder(), new Connection());
         await(channel, FOR_FIRST_REQUEST);
         channel.closeFuture().addListener(closed -> stopAwaiting(channel));
@@ -101,7 +103,8 @@ final class HttpListener implements AutoCloseable {
     }
 
     private void await(Channel channel, Duration patience) {
-        awaited.put(channel, channel.eventLoop().schedule(() -> end(channel), patience.toNanos(), TimeUnit.NANOSECONDS));
+        awaited.put(
+                channel, channel.eventLoop().schedule(() -> end(channel), patience.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     private void stopAwaiting(Channel channel) {

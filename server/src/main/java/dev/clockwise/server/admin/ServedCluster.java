@@ -45,7 +45,11 @@ record ServedCluster(
                 listener::isDraining);
     }
 
-Fleet fleet() { return router.fleet(); }
+    Fleet fleet() {
+        return router.fleet();
+    }
 
-Clients<RedisClient> clients() { return router.clients(); }
+    Clients<RedisClient> clients() {
+        return router.clients();
+    }
 }

@@ -51,7 +51,12 @@ final class TopologyPage implements Page {
     }
 
     private static Revision shown(Revision revision) {
-        return new Revision(revision.version(), shown(revision.topology()), revision.state(), revision.next().map(TopologyPage::shown), revision.deadline());
+        return new Revision(
+                revision.version(),
+                shown(revision.topology()),
+                revision.state(),
+                revision.next().map(TopologyPage::shown),
+                revision.deadline());
     }
 
     private static Topology shown(Topology topology) {

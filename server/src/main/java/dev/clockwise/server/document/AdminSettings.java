@@ -18,6 +18,7 @@ public record AdminSettings(
     /** Does not tell the token. */
     @Override
     public String toString() {
-        return "AdminSettings[address=" + address + ", token " + (token == null ? "none" : "not shown") + ", tls=" + tls + "]";
+        return "AdminSettings[address=" + address + ", token " + (token == null ? "none" : "not shown") + ", tls=" + tls
+                + "]";
     }
 }

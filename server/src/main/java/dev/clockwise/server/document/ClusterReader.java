@@ -54,7 +54,9 @@ final class ClusterReader {
         Cluster read = new Cluster(
                 name(cluster),
                 cluster.address("listen", LISTEN),
-                Stores.isFile(cluster.text("topology")) ? cluster.file("topology").toString() : cluster.text("topology"),
+                Stores.isFile(cluster.text("topology"))
+                        ? cluster.file("topology").toString()
+                        : cluster.text("topology"),
                 policy,
                 cluster.section("reroute", List.of("ttl"))
                         .time("ttl", Duration.ofSeconds(30), Duration.ofSeconds(1), LONG),

@@ -63,8 +63,11 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
                             .handler(client.alloc(), options.limits().handshake()));
         }
         LoopServices services = Objects.requireNonNull(servicesByLoop.get(client.eventLoop()));
-        ClientChannel<RedisClient> channel = new ClientChannel<>(client, services.router, sink -> services.commands.open(limits, sink));
+        ClientChannel<RedisClient> channel =
+                new ClientChannel<>(client, services.router, sink -> services.commands.open(limits, sink));
         client.pipeline()
-                .addLast(new ClientGuard(client, channel.session(), options.limits(), services.sweep, refusals), channel);
+                .addLast(
+                        new ClientGuard(client, channel.session(), options.limits(), services.sweep, refusals),
+                        channel);
     }
 }

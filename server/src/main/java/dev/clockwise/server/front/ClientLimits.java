@@ -34,8 +34,7 @@ public record ClientLimits(
      * The longest argument that may be allowed: as in Redis 512 MiB, where that is an eighth of the memory that this
      * process has for such bytes, for a request is held whole, and copied while it grows.
      */
-    public static final int MOST_REQUEST_BYTES =
-            Memory.PROCESS.largestValue();
+    public static final int MOST_REQUEST_BYTES = Memory.PROCESS.largestValue();
 
     /**
      * 20,000 clients, requests as large as they may be within 30 s, 64 MiB unread for 60 s, any rate, idle as
@@ -50,8 +49,6 @@ public record ClientLimits(
             null,
             Duration.ofSeconds(10),
             Duration.ofSeconds(30));
-
-    
 
     /** What a request may ask memory for. */
     public Limits ofRequests() {

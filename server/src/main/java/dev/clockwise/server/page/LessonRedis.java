@@ -1,19 +1,19 @@
 package dev.clockwise.server.page;
 
-import java.util.UUID;
-import java.util.HexFormat;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +59,12 @@ public final class LessonRedis implements AutoCloseable {
                     timed(redis, "GET", MISSED_KEY));
             return json -> json.text("key", MISSED_KEY)
                     .number("databaseMicros", DATABASE_MICROS)
-                    .array("steps", steps, step -> json.object(() -> json.text("command", step.command())
-                            .text("reply", step.reply())
-                            .number("micros", step.micros())));
+                    .array(
+                            "steps",
+                            steps,
+                            step -> json.object(() -> json.text("command", step.command())
+                                    .text("reply", step.reply())
+                                    .number("micros", step.micros())));
         });
     }
 
@@ -95,7 +98,8 @@ public final class LessonRedis implements AutoCloseable {
             int idle = (KEYS.size() - i) * SECONDS_BETWEEN_KEYS;
             redis.call("RESTORE", KEYS.get(i), 0, value, "REPLACE", "IDLETIME", idle);
         }
-        long used = Long.parseLong(text(redis.call("INFO", "memory")).replaceFirst("(?s).*\nused_memory:(\\d+).*", "$1"));
+        long used =
+                Long.parseLong(text(redis.call("INFO", "memory")).replaceFirst("(?s).*\nused_memory:(\\d+).*", "$1"));
         redis.call("CONFIG", "SET", "maxmemory", used + VALUE_BYTES / 2);
     }
 
@@ -127,8 +131,17 @@ public final class LessonRedis implements AutoCloseable {
         }
         if (server == null) {
             // Redis evicts the oldest key of a sample. This sample is larger than the number of keys.
-            server = LocalRedis.startRestricted("--maxmemory-policy", "allkeys-lru", "--maxmemory-samples", "10",
- "--user", "lesson", "on", "#" + passwordHash(), "~*", "+@all");
+            server = LocalRedis.startRestricted(
+                    "--maxmemory-policy",
+                    "allkeys-lru",
+                    "--maxmemory-samples",
+                    "10",
+                    "--user",
+                    "lesson",
+                    "on",
+                    "#" + passwordHash(),
+                    "~*",
+                    "+@all");
         }
         int port = server.port();
         try (LessonConnection redis = new LessonConnection(port)) {

@@ -37,7 +37,9 @@ public final class PageFiles {
 
     /** The lesson's HTML. It tells the scripts whether they must ask for a token, and whether there is a {@link LessonRedis}. */
     public static String index(boolean token, boolean redis) {
-        return read("index.html").replace("{{token}}", Boolean.toString(token)).replace("{{redis}}", Boolean.toString(redis));
+        return read("index.html")
+                .replace("{{token}}", Boolean.toString(token))
+                .replace("{{redis}}", Boolean.toString(redis));
     }
 
     /** The text of a file. */

@@ -1,16 +1,14 @@
 package dev.clockwise.server.admin;
 
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.clockwise.server.document.AdminSettings;
-import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
-import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.server.TestFleet;
+import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.Pem;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.testkit.RedisServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +30,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is let in to an admin: tokens, TLS, hosts, and requests that never end. */
@@ -62,10 +62,7 @@ class AdminAccessTest {
     @BeforeEach
     void start() throws Exception {
         node = RedisServer.start();
-        fleet = TestFleet.ofNodes(
-                folder,
-                List.of(Node.of("a")
-                        .withAddress("redis://127.0.0.1:" + node.port())));
+        fleet = TestFleet.ofNodes(folder, List.of(Node.of("a").withAddress("redis://127.0.0.1:" + node.port())));
     }
 
     @AfterEach
@@ -347,7 +344,8 @@ class AdminAccessTest {
 
     @Test
     void whoClosedTheirSideIsAnswered() throws IOException {
-        try (Socket socket = new Socket(HERE.getAddress(), fleet.admin().address().getPort())) {
+        try (Socket socket =
+                new Socket(HERE.getAddress(), fleet.admin().address().getPort())) {
             socket.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             socket.shutdownOutput();
             assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 200 ");

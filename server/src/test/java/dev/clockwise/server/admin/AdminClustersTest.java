@@ -3,11 +3,11 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.server.Server;
 import dev.clockwise.server.document.AdminSettings;
+import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import dev.clockwise.server.Server;
-import dev.clockwise.server.document.ServerDocument;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -67,7 +67,10 @@ class AdminClustersTest {
         admin = Admin.start(
                 AdminOptions.of(told),
                 Served.by(
-                        server.clusters().stream().map(Server.RunningCluster::listener).toList(), "1"));
+                        server.clusters().stream()
+                                .map(Server.RunningCluster::listener)
+                                .toList(),
+                        "1"));
         await().atMost(PATIENCE).until(() -> json("/ready").get("up").asInt() == 2);
     }
 

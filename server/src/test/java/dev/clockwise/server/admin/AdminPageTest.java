@@ -3,8 +3,8 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.server.page.PageFiles;
 import io.netty.channel.SingleThreadEventLoop;
 import java.io.IOException;

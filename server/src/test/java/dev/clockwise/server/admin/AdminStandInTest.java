@@ -3,12 +3,12 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.TestFleet;
 import dev.clockwise.Node;
-import dev.clockwise.testkit.Talk;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.server.TestFleet;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

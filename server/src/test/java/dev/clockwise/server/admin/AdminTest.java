@@ -52,8 +52,7 @@ class AdminTest {
             RedisServer node = secret ? RedisServer.start("--requirepass", SECRET) : RedisServer.start();
             nodes.add(node);
             named.add(Node.of(id)
-                    .withAddress("redis://" + (secret ? ":" + SECRET + "@" : "") + "127.0.0.1:"
-                            + node.port()));
+                    .withAddress("redis://" + (secret ? ":" + SECRET + "@" : "") + "127.0.0.1:" + node.port()));
         }
         named.add(Node.of("d").withAddress("redis://127.0.0.1:1").withWeight(0));
         fleet = TestFleet.ofNodes(folder, named);

@@ -1,7 +1,5 @@
 package dev.clockwise.server.admin;
 
-import dev.clockwise.testkit.Talk;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.server.TestFleet;
 import dev.clockwise.server.page.LessonRedis;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -60,7 +60,10 @@ class LessonRunTest {
     }
 
     private List<ProcessHandle> started() {
-        return ProcessHandle.current().descendants().filter(each -> !earlier.contains(each)).toList();
+        return ProcessHandle.current()
+                .descendants()
+                .filter(each -> !earlier.contains(each))
+                .toList();
     }
 
     private ProcessHandle redis() {
@@ -93,7 +96,9 @@ class LessonRunTest {
     void visitorsAtOnceEachMissThenHitAndLoseTheLeastUsedKey() {
         for (int round = 0; round < 10; round++) {
             var misses = List.of(send("POST", MISS), send("POST", MISS));
-            var fulls = IntStream.rangeClosed(1, 5).mapToObj(read -> send("POST", FULL + "&read=" + read)).toList();
+            var fulls = IntStream.rangeClosed(1, 5)
+                    .mapToObj(read -> send("POST", FULL + "&read=" + read))
+                    .toList();
             for (var miss : misses) {
                 assertThat(json(miss).findValues("reply")).hasToString("[null, \"OK\", \"Ada\"]");
             }
@@ -111,8 +116,11 @@ class LessonRunTest {
     void everyKeyBelongsToDAndEveryFieldIsDescribed() throws IOException {
         JsonNode miss = json(send("POST", MISS));
         JsonNode full = json(send("POST", FULL));
-        assertThat(Stream.concat(LessonRedis.KEYS.stream(), Stream.of(miss.get("key").asString(), full.get("added").asString())))
-                .map(key -> json(send("GET", "/page/walk?key=" + key)).get("owner").asString())
+        assertThat(Stream.concat(
+                        LessonRedis.KEYS.stream(),
+                        Stream.of(miss.get("key").asString(), full.get("added").asString())))
+                .map(key ->
+                        json(send("GET", "/page/walk?key=" + key)).get("owner").asString())
                 .containsOnly("D");
         String document = Files.readString(Path.of("..", "docs", "admin.md"));
         assertThat(Stream.of(miss, full).flatMap(run -> run.propertyNames().stream()))
@@ -125,7 +133,8 @@ class LessonRunTest {
         assertThat(status("GET", MISS)).isEqualTo(405);
         assertThat(status("POST", "/page/load")).isEqualTo(405);
         assertThat(status("POST", MISS, "Authorization", "Bearer wrong")).isEqualTo(401);
-        for (String origin : List.of("null", "http://example.org", "http://127.0.0.1:1", admin.url() + ".example.org")) {
+        for (String origin :
+                List.of("null", "http://example.org", "http://127.0.0.1:1", admin.url() + ".example.org")) {
             assertThat(status("POST", MISS, "Origin", origin)).as(origin).isEqualTo(403);
         }
         assertThat(status("POST", MISS, "Sec-Fetch-Site", "same-site")).isEqualTo(403);
@@ -160,7 +169,10 @@ class LessonRunTest {
     void aStuckServerDelaysNoOtherPathAndALostOneIsReplaced() throws Exception {
         assertThat(status("POST", MISS)).isEqualTo(200);
         ProcessHandle redis = redis();
-        assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + redis.pid()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + redis.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
         var runs = Stream.generate(() -> send("POST", MISS)).limit(9).toList();
         try {
             await().until(() -> runs.stream().anyMatch(CompletableFuture::isDone));

@@ -49,8 +49,7 @@ class MetricsTest {
         for (String id : List.of("a", "odd \"id\" \\")) {
             RedisServer node = RedisServer.start();
             nodes.add(node);
-            named.add(Node.of(id)
-                    .withAddress("redis://127.0.0.1:" + node.port()));
+            named.add(Node.of(id).withAddress("redis://127.0.0.1:" + node.port()));
         }
         fleet = TestFleet.ofNodes(folder, named);
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 2);

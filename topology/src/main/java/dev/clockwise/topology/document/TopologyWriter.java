@@ -33,7 +33,9 @@ final class TopologyWriter {
         }
         revision.deadline().ifPresent(deadline -> head.plain("deadline", "\"" + deadline + "\""));
         revision.next().ifPresent(next -> {
-            String text = new TopologyWriter(format).write(new MappingWriter(format), next).stripTrailing();
+            String text = new TopologyWriter(format)
+                    .write(new MappingWriter(format), next)
+                    .stripTrailing();
             head.plain("next", (format == DocumentFormat.YAML ? "\n" + text : text).replace("\n", "\n  "));
         });
         return write(head, revision.topology());

@@ -24,7 +24,8 @@ public final class CutFiles {
     public static Revision parse(byte[] bytes, String file, int nodesInUse) {
         Revision found = TopologyDocument.parseRevision(bytes, file);
         boolean atBlock = bytes.length % BLOCK == 0;
-        boolean inLine = bytes[bytes.length - 1] != '\n' && found.topology().nodes().size() < nodesInUse;
+        boolean inLine =
+                bytes[bytes.length - 1] != '\n' && found.topology().nodes().size() < nodesInUse;
         if ((atBlock || inLine) && DocumentFormat.of(new String(bytes, UTF_8)) == DocumentFormat.YAML) {
             String sign = atBlock
                     ? "its " + bytes.length + " bytes end with a block of the disk"

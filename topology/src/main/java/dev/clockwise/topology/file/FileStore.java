@@ -86,9 +86,10 @@ public final class FileStore implements Store {
             FileStamp stamp = FileStamp.of(file);
             FileStamp earlier = seen;
             if (earlier != null && stamp.isNoFile()) { // to read it could take for ever
-                throw new StoreException(name(), "must be a file to be watched (was a pipe or a device): put a file in its place");
+                throw new StoreException(
+                        name(), "must be a file to be watched (was a pipe or a device): put a file in its place");
             }
-            if (earlier != null && !stamp.equals(rested) ) {
+            if (earlier != null && !stamp.equals(rested)) {
                 pause(interval.compareTo(INTERVAL) < 0 ? interval : INTERVAL); // somebody may be writing into it
             }
             byte[] bytes = bytes(file);
@@ -138,8 +139,10 @@ public final class FileStore implements Store {
             for (Path folder = file.toRealPath().getParent(); folder != null; folder = folder.getParent()) {
                 Path link = folder.resolveSibling("..data");
                 if (Files.isSymbolicLink(link) && Files.isSameFile(link, folder)) {
-                    throw new StoreException(file.toString(), "is a mounted Kubernetes ConfigMap or Secret, which can only be followed:"
-                            + " change it with kubectl and raise its version, or use etcd or ZooKeeper; nothing was changed");
+                    throw new StoreException(
+                            file.toString(),
+                            "is a mounted Kubernetes ConfigMap or Secret, which can only be followed:"
+                                    + " change it with kubectl and raise its version, or use etcd or ZooKeeper; nothing was changed");
                 }
             }
         } catch (IOException e) {
@@ -155,7 +158,9 @@ public final class FileStore implements Store {
             for (long left = patience.dividedBy(PAUSE); left >= 0; left--) {
                 try (LockFile lock = LockFile.tryTake(target)) {
                     if (lock != null) {
-                        boolean unchanged = Arrays.equals(Files.notExists(target) ? null : bytes(target), expected == null ? null : expected.bytes());
+                        boolean unchanged = Arrays.equals(
+                                Files.notExists(target) ? null : bytes(target),
+                                expected == null ? null : expected.bytes());
                         if (unchanged) {
                             write(target, document, added, dropped);
                         }
@@ -164,10 +169,14 @@ public final class FileStore implements Store {
                 }
                 pause(PAUSE);
             }
-            throw new StoreException(name(), "must be free to be replaced (another process has held "
-                    + LockFile.beside(target).getFileName() + " for " + patience.toSeconds() + " s): see whether it hangs; nothing was changed");
+            throw new StoreException(
+                    name(),
+                    "must be free to be replaced (another process has held "
+                            + LockFile.beside(target).getFileName() + " for " + patience.toSeconds()
+                            + " s): see whether it hangs; nothing was changed");
         } catch (IOException e) {
-            throw new StoreException(name(), "cannot be replaced: " + DocumentFile.reason(e) + "; the file is unchanged", e);
+            throw new StoreException(
+                    name(), "cannot be replaced: " + DocumentFile.reason(e) + "; the file is unchanged", e);
         }
     }
 
@@ -228,7 +237,9 @@ public final class FileStore implements Store {
 
     /** The real path of the file, which need not exist. */
     private Path target() throws IOException {
-        return Files.exists(file) ? file.toRealPath() : file.resolveSibling(".").toRealPath().resolve(file.getFileName());
+        return Files.exists(file)
+                ? file.toRealPath()
+                : file.resolveSibling(".").toRealPath().resolve(file.getFileName());
     }
 
     private static Path history(Path target) {

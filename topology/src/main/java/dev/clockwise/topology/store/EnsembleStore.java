@@ -1,12 +1,12 @@
 package dev.clockwise.topology.store;
 
-import java.util.OptionalLong;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -108,8 +108,10 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
             if (!unanswered.get()) {
                 throw e;
             }
-            throw new StoreException(name(),
-                    "the store did not confirm the change, so it may or may not hold: read the history before you try again", e);
+            throw new StoreException(
+                    name(),
+                    "the store did not confirm the change, so it may or may not hold: read the history before you try again",
+                    e);
         }
     }
 
@@ -130,8 +132,11 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
                     return attempt.run();
                 } catch (IOException e) {
                     if (tries > 1 && System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
-                        throw new StoreException(name(), "the store did not answer within " + PATIENCE_SECONDS + " s ("
-                                + e.getMessage() + "): check the addresses, TLS, and that most members run", e);
+                        throw new StoreException(
+                                name(),
+                                "the store did not answer within " + PATIENCE_SECONDS + " s (" + e.getMessage()
+                                        + "): check the addresses, TLS, and that most members run",
+                                e);
                     }
                 }
             }
@@ -162,7 +167,10 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
                 } catch (RuntimeException e) {
                     told = OptionalLong.empty();
                     if (closed.getCount() > 0) {
-                        watcher.onAway(e instanceof StoreException known ? known : new StoreException(name(), "the watch failed: " + e, e));
+                        watcher.onAway(
+                                e instanceof StoreException known
+                                        ? known
+                                        : new StoreException(name(), "the watch failed: " + e, e));
                     }
                 }
             } while (!closed.await(CHECK_MILLIS, TimeUnit.MILLISECONDS));

@@ -21,7 +21,8 @@ record EtcdAnswer(Map<String, List<String>> fields) {
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token.isScalarValue()) {
-                    fields.computeIfAbsent(parser.currentName(), name -> new ArrayList<>()).add(parser.getString());
+                    fields.computeIfAbsent(parser.currentName(), name -> new ArrayList<>())
+                            .add(parser.getString());
                 }
             }
         } catch (JacksonException noJson) {

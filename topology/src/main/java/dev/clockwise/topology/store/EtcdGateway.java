@@ -1,5 +1,7 @@
 package dev.clockwise.topology.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.clockwise.topology.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,9 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Calls etcd's JSON gateway. It logs in, stays with one member, and turns to the next when that fails. Safe for any thread. */
 final class EtcdGateway {
@@ -29,7 +30,8 @@ final class EtcdGateway {
     /** The codes of gRPC. etcd 3.4 tells a wrong password and a missing login as an invalid argument. */
     private static final Set<Long> REFUSALS = Set.of(3L, 7L, 8L);
 
-    private static final Pattern LOGIN_NEEDED = Pattern.compile("invalid auth token|user name is empty|revision .* is old");
+    private static final Pattern LOGIN_NEEDED =
+            Pattern.compile("invalid auth token|user name is empty|revision .* is old");
 
     private final StoreAddress address;
     private final HttpClient http;
@@ -40,8 +42,10 @@ final class EtcdGateway {
 
     EtcdGateway(StoreAddress address) {
         this.address = address;
-        member = new AtomicInteger(ThreadLocalRandom.current().nextInt(address.members().size()));
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+        member = new AtomicInteger(
+                ThreadLocalRandom.current().nextInt(address.members().size()));
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
         http = (address.tls() ? builder.sslContext(address.readTls()) : builder).build();
     }
 
@@ -66,7 +70,8 @@ final class EtcdGateway {
 
     /** Calls a method that answers in lines without end. To cancel the result closes the connection. */
     Future<?> stream(String method, String json, Flow.Subscriber<String> lines) {
-        return http.sendAsync(request(member.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
+        return http.sendAsync(
+                request(member.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
     }
 
     private String login() {
@@ -78,7 +83,8 @@ final class EtcdGateway {
     }
 
     private HttpRequest request(int asked, String method, String json, @Nullable String authorization) {
-        URI uri = URI.create((address.tls() ? "https://" : "http://") + address.members().get(asked) + "/v3/" + method);
+        URI uri = URI.create(
+                (address.tls() ? "https://" : "http://") + address.members().get(asked) + "/v3/" + method);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .header("Grpc-Metadata-Hasleader", "true") // A member without a leader says so at once.
                 .POST(HttpRequest.BodyPublishers.ofString(json));
@@ -95,7 +101,8 @@ final class EtcdGateway {
         try {
             return judge(response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException(e.getCause() instanceof SSLException tls ? "TLS: " + tls.getMessage() : "no connection", e);
+            throw new IOException(
+                    e.getCause() instanceof SSLException tls ? "TLS: " + tls.getMessage() : "no connection", e);
         } finally {
             response.cancel(true);
         }
@@ -110,11 +117,17 @@ final class EtcdGateway {
         if (!address.user().isEmpty() && LOGIN_NEEDED.matcher(message).find()) {
             token = null;
         } else if (message.contains("too large") || message.contains("larger than max")) {
-            throw new StoreException(address.shown(), "the change is too large: with its history entry it exceeds etcd's"
-                    + " --max-request-bytes (usually 1.5 MiB): raise that, or use a file; nothing was changed");
-        } else if (REFUSALS.contains(answer.number("code")) || LOGIN_NEEDED.matcher(message).find()) {
-            throw new StoreException(address.shown(), "etcd refuses (" + message + "): check the user, the password, the rights and etcd's alarms");
+            throw new StoreException(
+                    address.shown(),
+                    "the change is too large: with its history entry it exceeds etcd's"
+                            + " --max-request-bytes (usually 1.5 MiB): raise that, or use a file; nothing was changed");
+        } else if (REFUSALS.contains(answer.number("code"))
+                || LOGIN_NEEDED.matcher(message).find()) {
+            throw new StoreException(
+                    address.shown(),
+                    "etcd refuses (" + message + "): check the user, the password, the rights and etcd's alarms");
         }
-        throw new IOException(message.isEmpty() ? "HTTP " + response.statusCode() + " is no answer of etcd's gateway" : message);
+        throw new IOException(
+                message.isEmpty() ? "HTTP " + response.statusCode() + " is no answer of etcd's gateway" : message);
     }
 }

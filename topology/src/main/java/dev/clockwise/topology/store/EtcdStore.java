@@ -1,16 +1,17 @@
 package dev.clockwise.topology.store;
 
-import java.util.StringJoiner;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A document under a key of etcd, with its history entries under longer keys. The stamp is the key's {@code mod_revision}.
@@ -39,14 +40,19 @@ public final class EtcdStore extends EnsembleStore {
     Optional<Content> tryRead(String path) throws IOException, InterruptedException {
         EtcdAnswer answer = gateway.call("kv/range", "{" + key(path) + "}");
         long stamp = answer.number("mod_revision");
-        return stamp == 0 ? Optional.empty() : Optional.of(new Content(Base64.getDecoder().decode(answer.text("value")), stamp));
+        return stamp == 0
+                ? Optional.empty()
+                : Optional.of(new Content(Base64.getDecoder().decode(answer.text("value")), stamp));
     }
 
     @Override
     List<String> tryList() throws IOException, InterruptedException {
         String folder = address.path() + "/";
         String end = field("range_end", (folder + ENTRY + ":").getBytes(UTF_8)); // The colon follows the digits.
-        return gateway.call("kv/range", "{\"keys_only\":true," + key(folder + ENTRY) + "," + end + "}").all("key").stream()
+        return gateway
+                .call("kv/range", "{\"keys_only\":true," + key(folder + ENTRY) + "," + end + "}")
+                .all("key")
+                .stream()
                 .map(key -> new String(Base64.getDecoder().decode(key), UTF_8).substring(folder.length()))
                 .toList();
     }
@@ -59,7 +65,9 @@ public final class EtcdStore extends EnsembleStore {
         StringJoiner steps = new StringJoiner(",").add(put(address.path(), document));
         added.forEach((version, entry) -> steps.add(put(entryPath(version), entry)));
         dropped.forEach(version -> steps.add("{\"request_delete_range\":{" + key(entryPath(version)) + "}}"));
-        return gateway.call("kv/txn", "{\"compare\":[" + unchanged + "],\"success\":[" + steps + "]}").text("succeeded").equals("true");
+        return gateway.call("kv/txn", "{\"compare\":[" + unchanged + "],\"success\":[" + steps + "]}")
+                .text("succeeded")
+                .equals("true");
     }
 
     private static String put(String path, byte[] value) {
@@ -76,7 +84,8 @@ public final class EtcdStore extends EnsembleStore {
 
     @Override
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
-        long stamp = gateway.call("kv/range", "{\"keys_only\":true," + key(address.path()) + "}").number("mod_revision");
+        long stamp = gateway.call("kv/range", "{\"keys_only\":true," + key(address.path()) + "}")
+                .number("mod_revision");
         Events old = events;
         if (old == null || old.member != gateway.member() || old.heard < checked) {
             disconnect();

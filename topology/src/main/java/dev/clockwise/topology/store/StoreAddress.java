@@ -1,8 +1,11 @@
 package dev.clockwise.topology.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +23,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.zookeeper.util.PemReader;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.URISyntaxException;
 
 /**
  * The parts of {@code SCHEME://USER:PASSWORD@HOST:PORT,HOST:PORT/PATH?OPTION=VALUE}. Immutable.
@@ -33,12 +34,18 @@ import java.net.URISyntaxException;
  * @param identity the client's key and certificate, in one PEM file
  */
 record StoreAddress(
-        String shown, List<String> members, String path, String user, String password,
-        boolean tls, @Nullable Path ca, @Nullable Path identity) {
+        String shown,
+        List<String> members,
+        String path,
+        String user,
+        String password,
+        boolean tls,
+        @Nullable Path ca,
+        @Nullable Path identity) {
 
     private static final String MEMBER = "(?:[A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
-    private static final Pattern NAME = Pattern.compile(
-            "(?<scheme>[a-z]+://)(?:(?<user>[^:@/?]+)(?::(?<password>.*))?@)?"
+    private static final Pattern NAME =
+            Pattern.compile("(?<scheme>[a-z]+://)(?:(?<user>[^:@/?]+)(?::(?<password>.*))?@)?"
                     + "(?<members>" + MEMBER + "(?:," + MEMBER + ")*)"
                     + "(?<path>(?:/\\w[\\w.-]*)+)(?:\\?(?<options>[^@]*))?");
     private static final Pattern OPTION = Pattern.compile("tls=true|(?:ca|identity|password-file)=.+");
@@ -48,16 +55,20 @@ record StoreAddress(
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
             String scheme = name.substring(0, name.indexOf(':')) + "://";
-            throw new StoreException(scheme + "...", "this is no name of a store: write " + scheme
-                    + "HOST:PORT,HOST:PORT/PATH, with letters, digits and . _ - / in the path");
+            throw new StoreException(
+                    scheme + "...",
+                    "this is no name of a store: write " + scheme
+                            + "HOST:PORT,HOST:PORT/PATH, with letters, digits and . _ - / in the path");
         }
         String shown = parts.group("scheme") + parts.group("members") + parts.group("path");
         Map<String, String> options = options(shown, parts.group("options"));
         String user = decode(shown, parts.group("user"));
         Path passwordFile = file(shown, options, "password-file");
-        String password = passwordFile == null ? decode(shown, parts.group("password")) : firstLine(shown, passwordFile);
+        String password =
+                passwordFile == null ? decode(shown, parts.group("password")) : firstLine(shown, passwordFile);
         if (user.isEmpty() != password.isEmpty()) {
-            throw new StoreException(shown,
+            throw new StoreException(
+                    shown,
                     "a login needs a user and a password: write USER@ before the hosts, and ?password-file=FILE after the path");
         }
         List<String> members = Stream.of(parts.group("members").split(",", -1))
@@ -85,8 +96,10 @@ record StoreAddress(
         Map<String, String> options = new HashMap<>();
         for (String option : query == null ? new String[0] : query.split("&", -1)) {
             if (!OPTION.matcher(option).matches()) {
-                throw new StoreException(shown, "option " + (options.size() + 1)
-                        + " is unknown: use password-file=FILE, tls=true, ca=FILE or identity=FILE");
+                throw new StoreException(
+                        shown,
+                        "option " + (options.size() + 1)
+                                + " is unknown: use password-file=FILE, tls=true, ca=FILE or identity=FILE");
             }
             String[] sides = option.split("=", 2);
             options.put(sides[0], decode(shown, sides[1]));
@@ -108,7 +121,8 @@ record StoreAddress(
             return null;
         }
         if (!new File(name).canRead()) {
-            throw new StoreException(shown, "the file of the option " + option + " cannot be read: check its path and rights");
+            throw new StoreException(
+                    shown, "the file of the option " + option + " cannot be read: check its path and rights");
         }
         return Path.of(name);
     }
@@ -131,13 +145,20 @@ record StoreAddress(
             }
             trust.init(trusted);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(identity == null ? null : PemReader.loadKeyStore(identity.toFile(), identity.toFile(), Optional.empty()), new char[0]);
+            keys.init(
+                    identity == null
+                            ? null
+                            : PemReader.loadKeyStore(identity.toFile(), identity.toFile(), Optional.empty()),
+                    new char[0]);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return context;
         } catch (IOException | GeneralSecurityException e) {
-            throw new StoreException(shown, "the files of TLS cannot be used (" + e.getMessage()
-                    + "): give PEM, and in identity both the certificate and its key in PKCS #8", e);
+            throw new StoreException(
+                    shown,
+                    "the files of TLS cannot be used (" + e.getMessage()
+                            + "): give PEM, and in identity both the certificate and its key in PKCS #8",
+                    e);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.clockwise.topology.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +22,6 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A document in a znode, with its history entries as children. The stamp is the id of the znode's last write.
@@ -74,7 +75,8 @@ public final class ZooKeeperStore extends EnsembleStore {
         if (address.tls()) {
             address.readTls(); // ZooKeeper would tell of a bad file only in its log.
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
-            config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+            config.setProperty(
+                    ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
             setPem(config, "zookeeper.ssl.trustStore", address.ca());
             setPem(config, "zookeeper.ssl.keyStore", address.identity());
         }
@@ -116,11 +118,14 @@ public final class ZooKeeperStore extends EnsembleStore {
     boolean tryReplace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped)
             throws IOException, InterruptedException {
         String path = address.path();
-        long size = document.length + added.values().stream().mapToLong(entry -> entry.length).sum()
+        long size = document.length
+                + added.values().stream().mapToLong(entry -> entry.length).sum()
                 + (1L + added.size() + dropped.size()) * (path.length() + OPERATION_BYTES);
         if (size > largestWrite) { // The server would close the connection and give no reason.
-            throw new StoreException(name(), "the change is too large: with its history entry it has " + size
-                    + " bytes, and ZooKeeper takes " + largestWrite + ": use a smaller document or a file; nothing was changed");
+            throw new StoreException(
+                    name(),
+                    "the change is too large: with its history entry it has " + size + " bytes, and ZooKeeper takes "
+                            + largestWrite + ": use a smaller document or a file; nothing was changed");
         }
         return afterSync(session -> {
             try {
@@ -141,10 +146,13 @@ public final class ZooKeeperStore extends EnsembleStore {
                             .filter(version -> children.contains(ENTRY + version))
                             .forEach(version -> steps.add(Op.delete(entryPath(version), -1)));
                 }
-                added.forEach((version, entry) -> steps.add(Op.create(entryPath(version), entry, rights, CreateMode.PERSISTENT)));
+                added.forEach((version, entry) ->
+                        steps.add(Op.create(entryPath(version), entry, rights, CreateMode.PERSISTENT)));
                 session.multi(steps);
                 return true;
-            } catch (KeeperException.BadVersionException | KeeperException.NoNodeException | KeeperException.NodeExistsException overtaken) {
+            } catch (KeeperException.BadVersionException
+                    | KeeperException.NoNodeException
+                    | KeeperException.NodeExistsException overtaken) {
                 return false;
             }
         });
@@ -194,8 +202,11 @@ public final class ZooKeeperStore extends EnsembleStore {
             switch (e.code()) {
                 case CONNECTIONLOSS, SESSIONEXPIRED, SESSIONMOVED, OPERATIONTIMEOUT, REQUESTTIMEOUT, THROTTLEDOP ->
                     throw new IOException("no connection", e);
-                case NOAUTH, AUTHFAILED -> throw new StoreException(name(),
-                        "ZooKeeper denies access: check the user, the password and the rights (r to read, cdrwa to change)", e);
+                case NOAUTH, AUTHFAILED ->
+                    throw new StoreException(
+                            name(),
+                            "ZooKeeper denies access: check the user, the password and the rights (r to read, cdrwa to change)",
+                            e);
                 default -> throw new StoreException(name(), "ZooKeeper refuses: " + e.getMessage(), e);
             }
         }

@@ -23,10 +23,14 @@ class RevisionTest {
     @EnumSource
     void eachExampleOfTheFormatCanBeTheNextTopology(DocumentFormat format) throws IOException {
         String page = Files.readString(Path.of("..", "docs", "formats", "topology-v1.md"));
-        List<MatchResult> examples = Pattern.compile("(?ms)^```yaml\n(.*?)^```").matcher(page).results().toList();
+        List<MatchResult> examples = Pattern.compile("(?ms)^```yaml\n(.*?)^```")
+                .matcher(page)
+                .results()
+                .toList();
         assertThat(examples).isNotEmpty();
         for (MatchResult example : examples) {
-            Revision copying = Revision.of(Topology.of(Node.of("a"))).thenCopying(TopologyDocument.parse(example.group(1), "example"));
+            Revision copying = Revision.of(Topology.of(Node.of("a")))
+                    .thenCopying(TopologyDocument.parse(example.group(1), "example"));
             for (Revision revision : List.of(copying, copying.thenHolding(Instant.ofEpochMilli(1234567)))) {
                 byte[] document = TopologyDocument.write(revision, format).getBytes(StandardCharsets.UTF_8);
                 assertThat(TopologyDocument.parseRevision(document, "t")).isEqualTo(revision);

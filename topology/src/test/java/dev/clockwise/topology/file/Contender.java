@@ -33,7 +33,10 @@ final class Contender {
         while (true) {
             Revision current = source.current();
             try {
-                return source.propose(current.version(), current.then(current.topology().plus(node)), "add")
+                return source.propose(
+                                current.version(),
+                                current.then(current.topology().plus(node)),
+                                "add")
                         .toCompletableFuture()
                         .join();
             } catch (CompletionException e) {

@@ -1,20 +1,19 @@
 package dev.clockwise.topology.file;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import dev.clockwise.topology.StoreSource;
-import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.Revision;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.RecordingListener;
 import dev.clockwise.topology.SteppedScheduler;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +115,9 @@ class FileTopologySourceTest {
     }
 
     private StoreSource open(Path path) {
-        return StoreSource.builder(new FileStore(path, Duration.ofSeconds(1), scheduler, Duration.ZERO)).scheduler(scheduler).open();
+        return StoreSource.builder(new FileStore(path, Duration.ofSeconds(1), scheduler, Duration.ZERO))
+                .scheduler(scheduler)
+                .open();
     }
 
     private void look() {
@@ -186,7 +188,11 @@ class FileTopologySourceTest {
         lookOften();
         replace(document(8));
         lookOften();
-        assertThat(listener.problems()).singleElement().asString().contains("no higher epoch exists").doesNotContain("set it to");
+        assertThat(listener.problems())
+                .singleElement()
+                .asString()
+                .contains("no higher epoch exists")
+                .doesNotContain("set it to");
     }
 
     @Test
@@ -236,7 +242,8 @@ class FileTopologySourceTest {
             }
         }
         assertThat(listener.problems())
-                .hasSize(1).allSatisfy(problem -> assertThat(problem)
+                .hasSize(1)
+                .allSatisfy(problem -> assertThat(problem)
                         .hasMessage(file + ": must be a file to be watched (was a pipe or a device): put a file in its"
                                 + " place"));
         Files.delete(file);
@@ -256,9 +263,7 @@ class FileTopologySourceTest {
         replace("clockwise: 2\n");
         look();
         look();
-        assertThat(listener.problems())
-                .as("the file is bad in another way")
-                .hasSize(2);
+        assertThat(listener.problems()).as("the file is bad in another way").hasSize(2);
     }
 
     @Test
@@ -304,7 +309,8 @@ class FileTopologySourceTest {
         assertThat(names())
                 .containsExactly(
                         ".topology.yaml.5.123.tmp",
-                        ".topology.yaml.history", ".topology.yaml.lock",
+                        ".topology.yaml.history",
+                        ".topology.yaml.lock",
                         ".topology.yaml.old.tmp",
                         "topology.yaml",
                         "topology.yaml.1.tmp");
@@ -325,8 +331,7 @@ class FileTopologySourceTest {
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Path target = Files.writeString(elsewhere.resolve("real.yaml"), document(7));
         Path link = Files.createSymbolicLink(directory.resolve("link.yaml"), target);
-        try (StoreSource linked =
-                open(link)) {
+        try (StoreSource linked = open(link)) {
             linked.propose(7, at(8), "test");
             scheduler.run();
             assertThat(linked.current()).isEqualTo(at(8));
@@ -344,8 +349,7 @@ class FileTopologySourceTest {
         }
         Files.createSymbolicLink(mount.resolve("..data"), Path.of("v7"));
         Path link = Files.createSymbolicLink(mount.resolve("t.yaml"), Path.of("..data", "t.yaml"));
-        try (StoreSource mounted =
-                open(link)) {
+        try (StoreSource mounted = open(link)) {
             Files.createSymbolicLink(mount.resolve("data2"), Path.of("v8"));
             Files.move(mount.resolve("data2"), mount.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
             look();
@@ -353,7 +357,8 @@ class FileTopologySourceTest {
             assertThat(mounted.current()).isEqualTo(at(8));
             CompletionStage<Revision> stage = mounted.propose(8, at(9), "test");
             scheduler.run();
-            assertThatThrownBy(() -> stage.toCompletableFuture().join()).hasMessageContainingAll("ConfigMap", "kubectl");
+            assertThatThrownBy(() -> stage.toCompletableFuture().join())
+                    .hasMessageContainingAll("ConfigMap", "kubectl");
             assertThat(mount.resolve("v8").toFile().list()).containsExactly("t.yaml");
         }
     }
@@ -369,7 +374,9 @@ class FileTopologySourceTest {
     void aProposalWaitsForTheLock() throws Exception {
         LockFile held = LockFile.tryTake(file.toRealPath());
         assertThat(held).isNotNull();
-        try (StoreSource patient = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler)).scheduler(scheduler).open()) {
+        try (StoreSource patient = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler))
+                .scheduler(scheduler)
+                .open()) {
             CompletionStage<Revision> stage = patient.propose(7, at(8), "test");
             Thread writer = new Thread(scheduler::run);
             writer.start();
@@ -437,9 +444,10 @@ class FileTopologySourceTest {
 
     @Test
     void bringsItsOwnThreadUnlessGivenAScheduler() throws Exception {
-        try (StoreSource own =
-                StoreSource.builder(new FileStore(file, Duration.ofMillis(10), null)).open()) {
-            assertThat(own.propose(7, at(8), "test").toCompletableFuture().get()).isEqualTo(at(8));
+        try (StoreSource own = StoreSource.builder(new FileStore(file, Duration.ofMillis(10), null))
+                .open()) {
+            assertThat(own.propose(7, at(8), "test").toCompletableFuture().get())
+                    .isEqualTo(at(8));
         }
     }
 }

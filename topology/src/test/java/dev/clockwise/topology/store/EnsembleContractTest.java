@@ -1,28 +1,29 @@
 package dev.clockwise.topology.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.TopologySourceContract;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.ValueSource;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import dev.clockwise.topology.StoreSource;
-import dev.clockwise.topology.Stores;
-import dev.clockwise.topology.TopologySourceContract;
-import java.util.UUID;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract of all sources, on three real members of each store. */
 @Tag("long")
@@ -55,7 +56,8 @@ class EnsembleContractTest extends TopologySourceContract {
     @Override
     protected void store(String document) {
         try (Store store = Stores.open(name)) {
-            assertThat(store.replace(store.read().orElse(null), document.getBytes(UTF_8), Map.of(), Set.of())).isTrue();
+            assertThat(store.replace(store.read().orElse(null), document.getBytes(UTF_8), Map.of(), Set.of()))
+                    .isTrue();
         }
     }
 
@@ -68,11 +70,16 @@ class EnsembleContractTest extends TopologySourceContract {
 
     @Override
     protected void passTimeUntil(BooleanSupplier condition) {
-        await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(5)).until(condition::getAsBoolean);
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(5))
+                .until(condition::getAsBoolean);
     }
 
     @Override
     protected void passTime() {
-        sources.forEach(source -> source.read().handle((revision, problem) -> true).toCompletableFuture().join());
+        sources.forEach(source -> source.read()
+                .handle((revision, problem) -> true)
+                .toCompletableFuture()
+                .join());
     }
 }

@@ -1,7 +1,13 @@
 package dev.clockwise.topology.store;
 
-import dev.clockwise.testkit.Fault;
+import static dev.clockwise.topology.Stores.open;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,13 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import static dev.clockwise.topology.Stores.open;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults between a store and its real server. */
 @Tag("long")
@@ -106,7 +107,9 @@ class EnsembleStoreTest {
             for (int i = 0; i < 3; i++) {
                 int before = events.get();
                 write(direct, direct.read().orElseThrow(), 2, "again");
-                await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMillis(300)).until(() -> events.get() > before);
+                await().pollInterval(Duration.ofMillis(5))
+                        .atMost(Duration.ofMillis(300))
+                        .until(() -> events.get() > before);
             }
             return true;
         };

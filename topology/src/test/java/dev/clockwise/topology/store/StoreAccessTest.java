@@ -1,5 +1,11 @@
 package dev.clockwise.topology.store;
 
+import static dev.clockwise.topology.Stores.open;
+import static dev.clockwise.topology.store.EnsembleStoreTest.write;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.FreePorts;
@@ -19,27 +25,33 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.server.ZooKeeperServerMain;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-import static dev.clockwise.topology.Stores.open;
-import static dev.clockwise.topology.store.EnsembleStoreTest.write;
-import org.apache.zookeeper.data.Id;
-import org.apache.zookeeper.server.ZooKeeperServerMain;
-import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /** Names, users and TLS, with the rights that docs/agreement.md asks for. */
 class StoreAccessTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"zk://u:s3cret@h", "zk://u:s3cret/a", "zk://u:s3cret%@h/a", "zk://s3cret@h/a", "zk://h/a?password=s3cret",
-        "etcd://u@h/a?password-file=s3cret", "etcd://u:s3cret@h:99999/a", "etcd://u:s3cret@h/a/../b", "etcd://u:s3cret@-/a",
-        "etcd://u:s3cret@h/a?ca=pom.xml", "zk://u:s3cret@h/a?identity=pom.xml"})
+    @ValueSource(
+            strings = {
+                "zk://u:s3cret@h",
+                "zk://u:s3cret/a",
+                "zk://u:s3cret%@h/a",
+                "zk://s3cret@h/a",
+                "zk://h/a?password=s3cret",
+                "etcd://u@h/a?password-file=s3cret",
+                "etcd://u:s3cret@h:99999/a",
+                "etcd://u:s3cret@h/a/../b",
+                "etcd://u:s3cret@-/a",
+                "etcd://u:s3cret@h/a?ca=pom.xml",
+                "zk://u:s3cret@h/a?identity=pom.xml"
+            })
     void aBadNameIsRefusedWithoutItsSecret(String name) {
         assertThatThrownBy(() -> open(name)).isInstanceOf(StoreException.class).hasMessageNotContaining("s3cret");
     }
@@ -52,15 +64,19 @@ class StoreAccessTest {
         assertThat(address.password()).isEqualTo("a+b%/?@c");
         assertThat(address.tls()).isTrue();
         Path file = Files.writeString(folder.resolve("password"), "s3cret\n");
-        assertThat(StoreAddress.parse("zk://ann@h/a?password-file=" + file, 1).password()).isEqualTo("s3cret");
+        assertThat(StoreAddress.parse("zk://ann@h/a?password-file=" + file, 1).password())
+                .isEqualTo("s3cret");
     }
 
     @Test
     void usersOfZooKeeper() throws Exception {
         try (Ensemble ensemble = ZooKeeperEnsemble.start(1);
-                CuratorFramework admin = CuratorFrameworkFactory.newClient("127.0.0.1:" + ensemble.ports().get(0), new RetryNTimes(3, 100))) {
+                CuratorFramework admin = CuratorFrameworkFactory.newClient(
+                        "127.0.0.1:" + ensemble.ports().get(0), new RetryNTimes(3, 100))) {
             admin.start();
-            admin.create().withACL(Arrays.asList(right("router", ZooDefs.Perms.READ), right("operator", ZooDefs.Perms.ALL))).forPath("/clockwise");
+            admin.create()
+                    .withACL(Arrays.asList(right("router", ZooDefs.Perms.READ), right("operator", ZooDefs.Perms.ALL)))
+                    .forPath("/clockwise");
             onlyTheOperatorWrites(ensemble, "ZooKeeper denies access");
         }
     }
@@ -79,8 +95,11 @@ class StoreAccessTest {
                 ensemble.call("auth/role/add", "{\"name\":\"" + user + "\"}");
                 ensemble.call("auth/user/grant", "{\"user\":\"" + user + "\",\"role\":\"" + user + "\"}");
                 // The prefix /clockwise/.
-                ensemble.call("auth/role/grant", "{\"name\":\"" + user + "\",\"perm\":{\"permType\":\"" + (user.equals("router") ? "READ" : "READWRITE")
-                        + "\",\"key\":\"L2Nsb2Nrd2lzZS8=\",\"range_end\":\"L2Nsb2Nrd2lzZTA=\"}}");
+                ensemble.call(
+                        "auth/role/grant",
+                        "{\"name\":\"" + user + "\",\"perm\":{\"permType\":\""
+                                + (user.equals("router") ? "READ" : "READWRITE")
+                                + "\",\"key\":\"L2Nsb2Nrd2lzZS8=\",\"range_end\":\"L2Nsb2Nrd2lzZTA=\"}}");
             }
             assertThat(router.read()).as("before etcd wants a login").isEmpty();
             ensemble.call("auth/enable", "{}");
@@ -103,7 +122,9 @@ class StoreAccessTest {
             Store.Content read = router.read().orElseThrow();
             assertThat(router.versions()).containsExactly(1L);
             assertThat(router.entry(1)).isPresent();
-            assertThatThrownBy(() -> write(router, read, 2, "two")).hasMessageContaining(refusal).hasMessageNotContaining("s3cret");
+            assertThatThrownBy(() -> write(router, read, 2, "two"))
+                    .hasMessageContaining(refusal)
+                    .hasMessageNotContaining("s3cret");
         }
         for (String login : List.of("", "operator:s3cret-wrong@")) {
             try (Store stranger = as(login, ensemble)) {
@@ -119,11 +140,23 @@ class StoreAccessTest {
         int port = FreePorts.take(1).get(0);
         // In this JVM, the client would see the server's settings: both read the same system properties.
         try (RunningPeer server = new RunningPeer("java")) {
-            Files.write(server.directory().resolve("zoo.cfg"), List.of(
-                    "dataDir=./files", "admin.enableServer=false", "secureClientPortAddress=127.0.0.1", "secureClientPort=" + port,
-                    "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
-                    "ssl.keyStore.location=" + pem("server"), "ssl.trustStore.location=" + pem("client")));
-            server.start(() -> listens(port), List.of("-cp", System.getProperty("java.class.path"), ZooKeeperServerMain.class.getName(), "./zoo.cfg"));
+            Files.write(
+                    server.directory().resolve("zoo.cfg"),
+                    List.of(
+                            "dataDir=./files",
+                            "admin.enableServer=false",
+                            "secureClientPortAddress=127.0.0.1",
+                            "secureClientPort=" + port,
+                            "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                            "ssl.keyStore.location=" + pem("server"),
+                            "ssl.trustStore.location=" + pem("client")));
+            server.start(
+                    () -> listens(port),
+                    List.of(
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            ZooKeeperServerMain.class.getName(),
+                            "./zoo.cfg"));
             bothSidesAreChecked("zk://127.0.0.1:" + port + "/site");
         }
     }
@@ -136,11 +169,19 @@ class StoreAccessTest {
         try (RunningPeer server = new RunningPeer("etcd")) {
             // The gateway is a client of its own server. This file must hold no keys.
             String both = Files.readString(pem("server")) + Files.readString(pem("client"));
-            Files.writeString(server.directory().resolve("trusted.pem"), both.replaceAll("(?s)-+BEGIN PRIVATE.*?END PRIVATE KEY-+", ""));
-            server.start(() -> listens(ports.get(0)), List.of(
-                    "--listen-client-urls=https://" + member, "--advertise-client-urls=https://" + member,
-                    "--listen-peer-urls=http://127.0.0.1:" + ports.get(1), "--cert-file=" + pem("server"), "--key-file=" + pem("server"),
-                    "--client-cert-auth", "--trusted-ca-file=trusted.pem"));
+            Files.writeString(
+                    server.directory().resolve("trusted.pem"),
+                    both.replaceAll("(?s)-+BEGIN PRIVATE.*?END PRIVATE KEY-+", ""));
+            server.start(
+                    () -> listens(ports.get(0)),
+                    List.of(
+                            "--listen-client-urls=https://" + member,
+                            "--advertise-client-urls=https://" + member,
+                            "--listen-peer-urls=http://127.0.0.1:" + ports.get(1),
+                            "--cert-file=" + pem("server"),
+                            "--key-file=" + pem("server"),
+                            "--client-cert-auth",
+                            "--trusted-ca-file=trusted.pem"));
             bothSidesAreChecked("etcd://" + member + "/site");
         }
     }
@@ -148,10 +189,15 @@ class StoreAccessTest {
     private static void bothSidesAreChecked(String name) {
         String right = name + "?ca=" + pem("server") + "&identity=" + pem("client");
         try (Store store = open(right)) {
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> store.read().isEmpty());
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> store.read().isEmpty());
             assertThat(write(store, null, 1, "one")).isTrue();
         }
-        for (String wrong : List.of(right.replace("server.pem", "stranger.pem"), right.replace("client.pem", "stranger.pem"), right.replace("127.0.0.1", "localhost"))) {
+        for (String wrong : List.of(
+                right.replace("server.pem", "stranger.pem"),
+                right.replace("client.pem", "stranger.pem"),
+                right.replace("127.0.0.1", "localhost"))) {
             try (EnsembleStore store = (EnsembleStore) open(wrong)) {
                 assertThatThrownBy(() -> store.tryRead("/site"), wrong).isInstanceOf(IOException.class);
             }

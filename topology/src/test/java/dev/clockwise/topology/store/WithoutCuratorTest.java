@@ -1,14 +1,15 @@
 package dev.clockwise.topology.store;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.topology.Stores;
 import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.clockwise.topology.Stores;
-import java.net.URL;
-import java.net.URLClassLoader;
 
 /** Only a name with zk:// loads ZooKeeper's client. */
 class WithoutCuratorTest {
@@ -21,11 +22,13 @@ class WithoutCuratorTest {
                 path.add(Path.of(entry).toUri().toURL());
             }
         }
-        try (URLClassLoader loader = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader loader =
+                new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             var open = loader.loadClass(Stores.class.getName()).getMethod("open", String.class);
             ((AutoCloseable) open.invoke(null, "site.yaml")).close();
             ((AutoCloseable) open.invoke(null, "etcd://127.0.0.1/site")).close();
-            assertThatThrownBy(() -> open.invoke(null, "zk://127.0.0.1/site")).hasCauseInstanceOf(NoClassDefFoundError.class);
+            assertThatThrownBy(() -> open.invoke(null, "zk://127.0.0.1/site"))
+                    .hasCauseInstanceOf(NoClassDefFoundError.class);
         }
     }
 }

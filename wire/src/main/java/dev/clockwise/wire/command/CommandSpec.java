@@ -14,7 +14,8 @@ public final class CommandSpec {
     /** What {@link #keys} answers where keys cannot be known. */
     public static final int REFUSED = -1;
 
-    private static final Pattern SCRIPTS = Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
+    private static final Pattern SCRIPTS =
+            Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
     private static final String CONFLICT = "' say differently";
 
     private final ServerCommand facts;
@@ -197,8 +198,7 @@ public final class CommandSpec {
         CommandSpec theirs = new CommandSpec(other, handled);
         if (!places().equals(theirs.places()) || treatment() != theirs.treatment()) {
             return new CommandSpec(
-                    facts,
-                    Handling.refusal("nodes '" + first + "' and '" + second + CONFLICT + " where its keys are"));
+                    facts, Handling.refusal("nodes '" + first + "' and '" + second + CONFLICT + " where its keys are"));
         }
         boolean bothRead = kind == CommandKind.READ && theirs.kind == CommandKind.READ;
         CommandSpec stricter = kind == CommandKind.READ && !bothRead ? theirs : this;

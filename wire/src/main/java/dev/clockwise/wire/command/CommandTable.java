@@ -132,7 +132,8 @@ public final class CommandTable {
     private boolean mayLearn(
             ServerCommand command, String node, Map<String, CommandSpec> all, Map<String, String> taught) {
         String name = command.name();
-        // Redis 6.2 lists these words of HTTP. They must stay unknown, so that the router closes a browser that sends them.
+        // Redis 6.2 lists these words of HTTP. They must stay unknown, so that the router closes a browser that sends
+        // them.
         if (name.equals("post") || name.equals("host:")) {
             return false;
         }

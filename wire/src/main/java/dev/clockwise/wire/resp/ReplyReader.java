@@ -1,9 +1,9 @@
 package dev.clockwise.wire.resp;
 
-import io.netty.util.ByteProcessor;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.ByteProcessor;
 import org.jspecify.annotations.Nullable;
 
 /**

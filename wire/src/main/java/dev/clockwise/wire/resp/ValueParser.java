@@ -1,11 +1,11 @@
 package dev.clockwise.wire.resp;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
 /**

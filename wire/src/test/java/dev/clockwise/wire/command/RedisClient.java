@@ -2,21 +2,15 @@ package dev.clockwise.wire.command;
 
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import dev.clockwise.wire.resp.ReplyReader;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 
 /** Asks a real server. */

@@ -2,8 +2,6 @@ package dev.clockwise.wire.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a real Redis says is framed byte for byte, and read. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -227,12 +227,14 @@ class RoundTripTest {
         Value value = ValueParser.parse(frame);
         assertThat(value.toString()).isEqualTo("[".repeat(50_000) + "1" + ", 1]".repeat(50_000));
         assertThat(value).isEqualTo(ValueParser.parse(frame)).hasSameHashCodeAs(ValueParser.parse(frame));
-        assertThat(value).isNotEqualTo(ValueParser.parse(ValueParser.elements(frame).get(0)));
+        assertThat(value)
+                .isNotEqualTo(ValueParser.parse(ValueParser.elements(frame).get(0)));
     }
 
     @Test
     void onlyItsBytesLimitAnArray() {
-        assertThat(Outcome.ofReplies(Limits.DEFAULT, Escaped.latin("*100000000\r\n")).end())
+        assertThat(Outcome.ofReplies(Limits.DEFAULT, Escaped.latin("*100000000\r\n"))
+                        .end())
                 .isEqualTo(Outcome.WAITS);
     }
 

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class SkippedRepliesTest {
     @Test
     void aSkippedReplyEndsAtItsEndInAnyPieces() {
-        String reply = "|1\r\n+a\r\n:1\r\n*4\r\n$100\r\n" + "\r\n".repeat(51) + "-" + "x\ry\n".repeat(30) + "\r\n$0\r\n\r\n%1\r\n_\r\n$-1\r\n";
+        String reply = "|1\r\n+a\r\n:1\r\n*4\r\n$100\r\n" + "\r\n".repeat(51) + "-" + "x\ry\n".repeat(30)
+                + "\r\n$0\r\n\r\n%1\r\n_\r\n$-1\r\n";
         byte[] bytes = (reply + "+next\r\n").getBytes(US_ASCII);
         for (int piece = 1; piece < bytes.length; piece++) {
             ReplyReader reader = new ReplyReader(Limits.DEFAULT);
@@ -22,7 +23,8 @@ class SkippedRepliesTest {
                 in.writerIndex(Math.min(bytes.length, in.writerIndex() + piece));
             }
             assertThat(in.readerIndex()).isEqualTo(reply.length());
-            assertThat(reader.read(in.writerIndex(bytes.length))).isEqualTo(Unpooled.copiedBuffer("+next\r\n", US_ASCII));
+            assertThat(reader.read(in.writerIndex(bytes.length)))
+                    .isEqualTo(Unpooled.copiedBuffer("+next\r\n", US_ASCII));
         }
     }
 }
