@@ -13,6 +13,8 @@
   <description>The command clockwise.</description>
 
   <properties>
+    <!-- These tests mostly wait for servers, so two run side by side. -->
+    <forkCount>2</forkCount>
     <!-- The launcher builds under another name, and then moves the jar over the one that may be running. -->
     <runnable>clockwise</runnable>
   </properties>

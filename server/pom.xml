@@ -13,6 +13,8 @@
   <description>Listeners in front of the router, and what operators ask of it.</description>
 
   <properties>
+    <!-- These tests mostly wait for servers, so two run side by side. -->
+    <forkCount>2</forkCount>
     <jedis-client.version>7.5.3</jedis-client.version>
   </properties>
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code up} starts real servers, with and without an installed Redis, and leaves nothing behind. */
 @Timeout(120)
+@Tag("long")
 class UpEmbeddedTest {
 
     @TempDir
@@ -179,7 +180,6 @@ class UpEmbeddedTest {
     }
 
     @Test
-    @Tag("long")
     void aStoreTakesNoEmbeddedNodeAndItsCopyOutlivesARestart() throws Exception {
         try (EtcdEnsemble etcd = EtcdEnsemble.start(1);
                 RedisServer redis = RedisServer.start();

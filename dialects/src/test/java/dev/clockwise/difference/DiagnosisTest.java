@@ -31,11 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each single difference is found and named, over the whole space where both sides share it. */
+@Tag("long")
 class DiagnosisTest {
 
     private static final List<Node> TWELVE = servers(12);
