@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** The figures of {@code docs/choosing.md} are those that its commands give. */
+@Tag("long")
 class ChoosingTest {
 
     private static final String NONE = "–";

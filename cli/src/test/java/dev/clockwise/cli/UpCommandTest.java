@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** {@code clockwise up} as a process of its own: what it prints, serves, logs, and how it ends. */
 @Timeout(120)
+@Tag("long")
 class UpCommandTest {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();

@@ -31,14 +31,17 @@ class ChangedConnectionsTest extends OnTwoServers {
     void aFencedNodeIsConnectedAsSoonAsTheNewerTopologyArrives() throws Exception {
 
         route(Duration.ofSeconds(5), ChangedConnectionsTest::withAnHourBetweenConnects, firstPort);
-        fleet.replace("unreadable"); // else the router would see that the fence is above its store, and correct it
-        assertThat(first.ask("SET " + Fence.KEY + " 7")).isEqualTo(OK);
-        assertThat(first.ask("CLIENT KILL TYPE normal")).startsWith(":");
         List<Talk> clients = new ArrayList<>();
         for (int version : new int[] {2, 2, 3, 3}) {
             Talk client = client();
             clients.add(client);
             assertThat(client.ask("HELLO " + version)).contains("proto");
+            assertThat(client.ask("SET k 1")).isEqualTo(OK);
+        }
+        fleet.replace("unreadable"); // else the router would see that the fence is above its store, and correct it
+        assertThat(first.ask("SET " + Fence.KEY + " 7")).isEqualTo(OK);
+        assertThat(first.ask("CLIENT KILL TYPE normal")).startsWith(":");
+        for (Talk client : clients) {
             eventually(() -> assertThat(client.ask("GET k")).contains("fenced"));
         }
         fleet.change(fleet.topology().withEpoch(7));

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write with an unknown outcome never undoes a later write. */
 @Tag("every-redis")
+@Tag("long")
 class LateBytesTest {
     private static final String OK = "+OK\r\n";
 

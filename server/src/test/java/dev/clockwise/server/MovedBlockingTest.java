@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that waits in a blocking command follows its key to the new owner. */
+@Tag("long")
 class MovedBlockingTest extends OnTwoServers {
 
     /** A command that waits, and one that ends the wait. In both, # is the key. In the first, ? is the time. */
