@@ -46,7 +46,7 @@ final class Disagreements {
         for (Nameplate other : plates) {
             if (own.stream()
                     .anyMatch(plate ->
-                            plate.version() == other.version() && plate.serves().equals(other.serves()))) {
+                            plate.version() == other.version() && plate.serves().equals(other.serves()) && plate.addresses().equals(other.addresses()))) {
                 continue;
             }
             Pair pair = new Pair(version, other.router(), other.version());

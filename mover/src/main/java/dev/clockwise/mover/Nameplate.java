@@ -18,15 +18,16 @@ import java.util.regex.Pattern;
  * @param router the name of the router's other connections
  * @param serves the {@linkplain #role role} of this server, {@link #CHANGING} or {@link #UNTOLD}
  * @param standInMillis how long keys live that the router writes at stand-ins; 0 if it does not reroute
+ * @param addresses a digest of the hosts and ports of all its nodes
  */
-record Nameplate(String router, String serves, long version, long standInMillis) {
+record Nameplate(String router, String serves, long version, long standInMillis, String addresses) {
     static final String CHANGING = "changing";
 
     /** The router is connected, but it shows no plate. */
     static final String UNTOLD = "";
 
     private static final Pattern NAME = Pattern.compile(
-            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,18}),stand-in:(\\d{1,18})|,version:(\\d{1,18}))? ");
+            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,18}),stand-in:(\\d{1,18}),at:(\\w*)|,version:(\\d{1,18}))? ");
 
     /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
     static String role(Topology topology, Node node) {
@@ -35,24 +36,29 @@ record Nameplate(String router, String serves, long version, long standInMillis)
                 .toString();
     }
 
-    /** The routers in a reply to {@code CLIENT LIST}. */
+    /** Passwords are left out: others can read the digest. */
+static String addresses(Topology topology) {
+return Integer.toHexString(topology.nodes().stream().map(Nodes::hostAndPort).toList().hashCode());
+}
+
+/** The routers in a reply to {@code CLIENT LIST}. */
     static List<Nameplate> in(String clients) {
         List<Nameplate> plates = new ArrayList<>();
         Map<String, Long> silent = new LinkedHashMap<>();
         for (Matcher name = NAME.matcher(clients); name.find(); ) {
             if (name.group(2) != null) {
                 plates.add(new Nameplate(
-                        name.group(1), name.group(2), Long.parseLong(name.group(3)), Long.parseLong(name.group(4))));
+                        name.group(1), name.group(2), Long.parseLong(name.group(3)), Long.parseLong(name.group(4)), name.group(5)));
             } else if (!name.group(1).startsWith(Nodes.MOVER)) {
-                silent.merge(name.group(1), name.group(5) == null ? 0 : Long.parseLong(name.group(5)), Math::max);
+                silent.merge(name.group(1), name.group(6) == null ? 0 : Long.parseLong(name.group(6)), Math::max);
             }
         }
         plates.forEach(plate -> silent.remove(plate.router()));
-        silent.forEach((router, version) -> plates.add(new Nameplate(router, UNTOLD, version, 0)));
+        silent.forEach((router, version) -> plates.add(new Nameplate(router, UNTOLD, version, 0, "")));
         return plates;
     }
 
     String name() {
-        return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis;
+        return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis + ",at:" + addresses;
     }
 }

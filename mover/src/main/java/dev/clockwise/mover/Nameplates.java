@@ -100,11 +100,12 @@ public final class Nameplates implements AutoCloseable {
                 shown.remove(node);
             }
         });
-        Set<String> down = nodes.down();
+        String addresses = Nameplate.addresses(now);
+Set<String> down = nodes.down();
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : wanted) {
             String serves = changing ? Nameplate.CHANGING : Nameplate.role(now, node);
-            String name = new Nameplate(nodes.name(), serves, served.version(), standInMillis).name();
+            String name = new Nameplate(nodes.name(), serves, served.version(), standInMillis, addresses).name();
             Shown old = shown.get(node);
             if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
                 Nodes.Line line = old == null ? nodes.line(node) : old.line();

@@ -178,4 +178,6 @@ final class Nodes implements AutoCloseable {
             own.close();
         }
     }
+
+static String hostAndPort(Node node) { return NodeAddress.of(node).toString(); }
 }

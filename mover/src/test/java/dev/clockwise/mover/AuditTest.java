@@ -161,7 +161,7 @@ class AuditTest {
     }
 
     private void showPlate(String serves, long standInMillis) {
-        ask("CLIENT SETNAME " + new Nameplate("router/0123abcd", serves, 1, standInMillis).name());
+        ask("CLIENT SETNAME " + new Nameplate("router/0123abcd", serves, 1, standInMillis, "").name());
     }
 
     private static Audit walk(Topology topology) {

@@ -15,27 +15,30 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Routers that place keys differently are told in the log. */
 class DisagreementsTest {
     private final List<String> log = new CopyOnWriteArrayList<>();
 
-    @Test
-    void anotherTopologyUnderOneEpochIsTold() throws Exception {
+    @ParameterizedTest
+@CsvSource({"b,127.0.0.1:1", "a,127.0.0.1:2"})
+void anotherIdOrAddressUnderOneEpochIsTold(String id, String addressOfZ) throws Exception {
         try (RedisServer server = RedisServer.start();
                 Talk direct = server.connect()) {
             String address = "127.0.0.1:" + server.port();
             try (Router one = Router.connect(
-                            new FixedTopologySource(Topology.of(Node.of("a").withAddress(address))));
+                            new FixedTopologySource(Topology.of(Node.of("a").withAddress(address), Node.of("z").withAddress("127.0.0.1:1"))));
                     Router two = Router.connect(
-                            new FixedTopologySource(Topology.of(Node.of("b").withAddress(address))),
+                            new FixedTopologySource(Topology.of(Node.of(id).withAddress(address), Node.of("z").withAddress(addressOfZ))),
                             FleetOptions.of(NodeOptions.of("two")));
                     Nameplates first = new Nameplates(one.fleet(), Duration.ZERO);
                     Nameplates second = new Nameplates(two.fleet(), Duration.ZERO, log::add)) {
                 first.start();
                 await().until(() -> direct.ask("CLIENT LIST").contains(",serves:"));
                 second.start();
-                await().until(() -> !log.isEmpty());
+                await().atMost(Duration.ofSeconds(30)).until(() -> !log.isEmpty());
                 assertThat(log.get(0))
                         .contains(one.fleet().options().nodes().name(), "another topology under the same version 1");
             }
@@ -46,10 +49,10 @@ class DisagreementsTest {
     void anotherEpochIsToldOnceAndOnlyIfItLasts() {
         Disagreements disagreements = new Disagreements("self", log::add);
         List<Nameplate> plates = List.of(
-                new Nameplate("self", "x", 5, 0),
-                new Nameplate("same", "x", 5, 0),
-                new Nameplate("changes", Nameplate.CHANGING, 5, 0),
-                new Nameplate("late", "y", 4, 0));
+                new Nameplate("self", "x", 5, 0, ""),
+                new Nameplate("same", "x", 5, 0, ""),
+                new Nameplate("changes", Nameplate.CHANGING, 5, 0, ""),
+                new Nameplate("late", "y", 4, 0, ""));
         for (int second = 0; second < 60; second += 10) {
             disagreements.look(Node.of("a"), plates, second);
             assertThat(log).hasSize(second < Disagreements.LONG_SECONDS ? 0 : 1);

@@ -3,6 +3,9 @@
  * gets the next reply. {@code PendingCalls} keeps their order and deadlines. {@code NodeLink} is one channel; the
  * {@code Dialer} opens a new one after a break.
  *
+ * <p>A write without an answer puts its channel among the {@code DoubtfulConnections}; new calls wait until the
+ * {@code Killer} has ended it. {@code Memory} and {@code Descriptors} bound what clients may take.
+ *
  * <p>Two interfaces keep the outside away: {@code NodeProtocol} (what is said) and {@code Environment} (time and network).
  */
 @NullMarked
