@@ -45,8 +45,9 @@ final class Disagreements {
         long version = own.get(0).version();
         for (Nameplate other : plates) {
             if (own.stream()
-                    .anyMatch(plate ->
-                            plate.version() == other.version() && plate.serves().equals(other.serves()) && plate.addresses().equals(other.addresses()))) {
+                    .anyMatch(plate -> plate.version() == other.version()
+                            && plate.serves().equals(other.serves())
+                            && plate.addresses().equals(other.addresses()))) {
                 continue;
             }
             Pair pair = new Pair(version, other.router(), other.version());

@@ -37,18 +37,23 @@ record Nameplate(String router, String serves, long version, long standInMillis,
     }
 
     /** Passwords are left out: others can read the digest. */
-static String addresses(Topology topology) {
-return Integer.toHexString(topology.nodes().stream().map(Nodes::hostAndPort).toList().hashCode());
-}
+    static String addresses(Topology topology) {
+        return Integer.toHexString(
+                topology.nodes().stream().map(Nodes::hostAndPort).toList().hashCode());
+    }
 
-/** The routers in a reply to {@code CLIENT LIST}. */
+    /** The routers in a reply to {@code CLIENT LIST}. */
     static List<Nameplate> in(String clients) {
         List<Nameplate> plates = new ArrayList<>();
         Map<String, Long> silent = new LinkedHashMap<>();
         for (Matcher name = NAME.matcher(clients); name.find(); ) {
             if (name.group(2) != null) {
                 plates.add(new Nameplate(
-                        name.group(1), name.group(2), Long.parseLong(name.group(3)), Long.parseLong(name.group(4)), name.group(5)));
+                        name.group(1),
+                        name.group(2),
+                        Long.parseLong(name.group(3)),
+                        Long.parseLong(name.group(4)),
+                        name.group(5)));
             } else if (!name.group(1).startsWith(Nodes.MOVER)) {
                 silent.merge(name.group(1), name.group(6) == null ? 0 : Long.parseLong(name.group(6)), Math::max);
             }

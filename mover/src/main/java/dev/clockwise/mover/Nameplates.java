@@ -101,7 +101,7 @@ public final class Nameplates implements AutoCloseable {
             }
         });
         String addresses = Nameplate.addresses(now);
-Set<String> down = nodes.down();
+        Set<String> down = nodes.down();
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : wanted) {
             String serves = changing ? Nameplate.CHANGING : Nameplate.role(now, node);

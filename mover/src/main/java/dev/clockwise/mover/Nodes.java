@@ -179,5 +179,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-static String hostAndPort(Node node) { return NodeAddress.of(node).toString(); }
+    static String hostAndPort(Node node) {
+        return NodeAddress.of(node).toString();
+    }
 }

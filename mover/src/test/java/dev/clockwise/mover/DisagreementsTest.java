@@ -23,15 +23,17 @@ class DisagreementsTest {
     private final List<String> log = new CopyOnWriteArrayList<>();
 
     @ParameterizedTest
-@CsvSource({"b,127.0.0.1:1", "a,127.0.0.1:2"})
-void anotherIdOrAddressUnderOneEpochIsTold(String id, String addressOfZ) throws Exception {
+    @CsvSource({"b,127.0.0.1:1", "a,127.0.0.1:2"})
+    void anotherIdOrAddressUnderOneEpochIsTold(String id, String addressOfZ) throws Exception {
         try (RedisServer server = RedisServer.start();
                 Talk direct = server.connect()) {
             String address = "127.0.0.1:" + server.port();
-            try (Router one = Router.connect(
-                            new FixedTopologySource(Topology.of(Node.of("a").withAddress(address), Node.of("z").withAddress("127.0.0.1:1"))));
+            try (Router one = Router.connect(new FixedTopologySource(Topology.of(
+                            Node.of("a").withAddress(address), Node.of("z").withAddress("127.0.0.1:1"))));
                     Router two = Router.connect(
-                            new FixedTopologySource(Topology.of(Node.of(id).withAddress(address), Node.of("z").withAddress(addressOfZ))),
+                            new FixedTopologySource(Topology.of(
+                                    Node.of(id).withAddress(address),
+                                    Node.of("z").withAddress(addressOfZ))),
                             FleetOptions.of(NodeOptions.of("two")));
                     Nameplates first = new Nameplates(one.fleet(), Duration.ZERO);
                     Nameplates second = new Nameplates(two.fleet(), Duration.ZERO, log::add)) {

@@ -158,7 +158,7 @@ public final class EventLoops implements Environment, AutoCloseable {
         }
     }
 
-    /** Ends them, with all channels that they have, and waits for it. */
+    /** Ends them, and waits for it. Close listening channels first: a busy loop may leave its channels open. */
     @Override
     public void close() {
         names.close();

@@ -370,4 +370,15 @@ class AdminAccessTest {
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
+
+    @Test
+    void itsPortIsFreeAsSoonAsItIsClosed() throws IOException {
+        InetSocketAddress address = HERE;
+        for (int i = 0; i < 100; i++) {
+            try (Admin admin = admin(new AdminOptions(address, null, null))) {
+                address = admin.address();
+                new Socket(address.getAddress(), address.getPort()).close();
+            }
+        }
+    }
 }
