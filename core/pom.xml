@@ -12,6 +12,11 @@
   <name>Clockwise core</name>
   <description>Topologies, placements, movement and balance: no I/O, no threads.</description>
 
+  <properties>
+    <!-- Most modules wait for this one, so its tests use two cores. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.dynatrace.hash4j</groupId>

@@ -12,6 +12,11 @@
   <name>Clockwise topology</name>
   <description>The topology document, and the stores that agree on it.</description>
 
+  <properties>
+    <!-- Most modules wait for this one, so its tests use two cores. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
