@@ -1,6 +1,7 @@
 package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
@@ -34,16 +35,19 @@ class SilentClientsTest {
             client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(client.getInputStream().read()).isEqualTo('+');
             String ends = String.format(Locale.ROOT, "0100007F:%04X 0100007F:%04X", site.port(), client.getLocalPort());
-            assertThat(sockets())
+            // The table is no snapshot: while other sockets come and go, a line may be missing or repeated.
+            // And until the PONG is acknowledged, the line shows another timer.
+            await().untilAsserted(() -> assertThat(sockets())
                     .filteredOn(line -> line.contains(ends))
-                    .singleElement()
-                    .satisfies(line -> {
-                        String timer =
-                                line.strip().split(" +", -1)[5]; // its kind, 02 for this, and hundredths of seconds
-                        assertThat(timer).startsWith("02:");
-                        assertThat(Long.parseLong(timer.substring(3), 16)).isLessThanOrEqualTo(100 * MOST_SECONDS);
-                    });
+                    .isNotEmpty()
+                    .allSatisfy(SilentClientsTest::assertAskedInTime));
         }
+    }
+
+    private static void assertAskedInTime(String line) {
+        String timer = line.strip().split(" +", -1)[5]; // its kind, 02 for this, and hundredths of seconds
+        assertThat(timer).startsWith("02:");
+        assertThat(Long.parseLong(timer.substring(3), 16)).isLessThanOrEqualTo(100 * MOST_SECONDS);
     }
 
     private static List<String> sockets() throws IOException {
