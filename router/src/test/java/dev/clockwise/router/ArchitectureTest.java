@@ -3,6 +3,7 @@ package dev.clockwise.router;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import dev.clockwise.router.fleet.MovingKeys;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
@@ -72,6 +73,8 @@ class ArchitectureTest extends ModuleArchitecture {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("..router.route")
+                .and()
+                .doNotBelongToAnyOf(MovingKeys.class)
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "an owner is asked for",

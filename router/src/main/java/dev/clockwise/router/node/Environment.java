@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import java.time.Instant;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
@@ -15,6 +16,11 @@ public interface Environment {
 
     /** The event loops. They run all work and all timers, and their {@link EventLoop#ticker() ticker} is the clock. */
     List<EventLoop> loops();
+
+    /** The time of day, for the deadlines in documents. It may differ between machines, and it may jump. */
+    default Instant now() {
+        return Instant.now();
+    }
 
     /** Bounds what clients make the router hold. */
     default Memory memory() {

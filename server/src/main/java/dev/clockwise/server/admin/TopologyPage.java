@@ -56,7 +56,8 @@ final class TopologyPage implements Page {
                 shown(revision.topology()),
                 revision.state(),
                 revision.next().map(TopologyPage::shown),
-                revision.deadline());
+                revision.deadline(),
+                revision.held());
     }
 
     private static Topology shown(Topology topology) {

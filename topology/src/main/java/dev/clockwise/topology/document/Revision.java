@@ -1,5 +1,10 @@
 package dev.clockwise.topology.document;
 
+import java.util.zip.CRC32;
+import java.util.TreeSet;
+import java.util.Collections;
+import java.util.Collection;
+import java.util.List;
 import dev.clockwise.Topology;
 import java.time.Instant;
 import java.util.Locale;
@@ -12,10 +17,11 @@ import java.util.Optional;
  * @param topology who owns the keys now
  * @param state how far a move has come
  * @param next who owns the keys after the move; present unless the state is plain
- * @param deadline from when anybody may end the hold; present only while holding
+ * @param deadline from when anybody may end the hold; present while holding, and while keys are held
+ * @param held the {@linkplain #digest digests} of big keys whose writes must wait while they are copied; sorted
  */
 public record Revision(
-        long version, Topology topology, State state, Optional<Topology> next, Optional<Instant> deadline) {
+        long version, Topology topology, State state, Optional<Topology> next, Optional<Instant> deadline, List<Long> held) {
 
     /** How far a move has come. */
     public enum State {
@@ -38,7 +44,11 @@ public record Revision(
             throw new IllegalArgumentException("version must be 0 or more (was " + version + ")");
         }
         requireField("next", state, state != State.PLAIN, next.isPresent());
-        requireField("deadline", state, state == State.HOLDING, deadline.isPresent());
+        held = held.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(held));
+        if (state != State.COPYING) {
+            requireField("held", state, false, !held.isEmpty());
+        }
+        requireField("deadline", state, state == State.HOLDING || !held.isEmpty(), deadline.isPresent());
         if (next.isPresent() && next.get().epoch() <= topology.epoch()) {
             throw new IllegalArgumentException("the epoch of next must be above " + topology.epoch() + " (was "
                     + next.get().epoch() + "): raise it");
@@ -59,7 +69,7 @@ public record Revision(
 
     /** A plain revision. */
     public static Revision of(long version, Topology topology) {
-        return new Revision(version, topology, State.PLAIN, Optional.empty(), Optional.empty());
+        return new Revision(version, topology, State.PLAIN, Optional.empty(), Optional.empty(), List.of());
     }
 
     /**
@@ -74,22 +84,40 @@ public record Revision(
     /** The revision that follows this one and begins to copy keys to their owners in {@code target}. */
     public Revision thenCopying(Topology target) {
         Optional<Topology> after = Optional.of(target.withEpoch(topology.nextEpoch()));
-        return new Revision(nextVersion(), topology, State.COPYING, after, Optional.empty());
+        return new Revision(nextVersion(), topology, State.COPYING, after, Optional.empty(), List.of());
+    }
+
+    /** The revision that follows this copying one and holds the writes of some keys: at least one, and only these. */
+    public Revision thenPausing(Collection<byte[]> keys, Instant until) {
+        List<Long> digests = keys.stream().map(Revision::digest).toList();
+        return new Revision(nextVersion(), topology, State.COPYING, next, Optional.of(until), digests);
+    }
+
+    /** What a document names a held key by: the CRC-32 of all its bytes. Another key with that digest only waits too. */
+    public static long digest(byte[] key) {
+        CRC32 sum = new CRC32();
+        sum.update(key);
+        return sum.getValue();
+    }
+
+    /** Whether {@link #held} names a key. */
+    public boolean isHeld(byte[] key) {
+        return !held.isEmpty() && Collections.binarySearch(held, digest(key)) >= 0;
     }
 
     /** The revision that follows this copying one and holds the keys that move. */
     public Revision thenHolding(Instant until) {
-        return new Revision(nextVersion(), topology, State.HOLDING, next, Optional.of(until));
+        return new Revision(nextVersion(), topology, State.HOLDING, next, Optional.of(until), List.of());
     }
 
     /** The same under another version. */
     public Revision withVersion(long other) {
-        return new Revision(other, topology, state, next, deadline);
+        return new Revision(other, topology, state, next, deadline, held);
     }
 
     /** The same with another topology. */
     public Revision withTopology(Topology other) {
-        return new Revision(version, other, state, next, deadline);
+        return new Revision(version, other, state, next, deadline, held);
     }
 
     private long nextVersion() {

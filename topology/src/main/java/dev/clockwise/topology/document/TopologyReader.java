@@ -28,7 +28,7 @@ final class TopologyReader {
 
     private static final String OWNER = "a topology document";
     static final List<String> FIELDS =
-            List.of("clockwise", "version", "epoch", "placement", "replicas", "nodes", "state", "next", "deadline");
+            List.of("clockwise", "version", "epoch", "placement", "replicas", "nodes", "state", "next", "deadline", "held");
     private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "nodes");
 
     private final ValueReader values;
@@ -48,6 +48,7 @@ final class TopologyReader {
     private Revision.State state = Revision.State.PLAIN;
     private Optional<Topology> following = Optional.empty();
     private Optional<Instant> deadline = Optional.empty();
+    private List<Long> held = List.of();
 
     TopologyReader(Tokens tokens) {
         this(new ValueReader(tokens));
@@ -69,7 +70,7 @@ final class TopologyReader {
         values.requireEnd();
         Topology topology = topology(root.place());
         try {
-            return new Revision(version == null ? epoch : version, topology, state, following, deadline);
+            return new Revision(version == null ? epoch : version, topology, state, following, deadline, held);
         } catch (IllegalArgumentException e) {
             Place place = seen.getOrDefault("state", seen.getOrDefault("next", root.place()));
             throw place.error(String.valueOf(e.getMessage()), e);
@@ -111,6 +112,12 @@ final class TopologyReader {
         }
     }
 
+    private static List<Long> digests(Value value) {
+        return value.sequence("held").items().stream()
+                .map(item -> item.integer("a digest in held", 0, 0xffff_ffffL))
+                .toList();
+    }
+
     private void readField(Token name) {
         switch (name.text()) {
             case "clockwise" -> requireVersion(values.read());
@@ -118,6 +125,7 @@ final class TopologyReader {
             case "state" -> state = state(values.read());
             case "next" -> following = Optional.of(new TopologyReader(values).readNext());
             case "deadline" -> deadline = Optional.of(deadline(values.read()));
+            case "held" -> held = digests(values.read());
             case "epoch" -> epoch = values.read().integer("epoch", 0, Long.MAX_VALUE);
             case "placement" -> readPlacement(values.read().mapping("placement"));
             case "replicas" -> replicas = (int) values.read().integer("replicas", 1, Topology.MAX_REPLICAS);

@@ -32,6 +32,9 @@ final class TopologyWriter {
             head.text("state", revision.state().word());
         }
         revision.deadline().ifPresent(deadline -> head.plain("deadline", "\"" + deadline + "\""));
+        if (!revision.held().isEmpty()) {
+            head.plain("held", revision.held().toString());
+        }
         revision.next().ifPresent(next -> {
             String text = new TopologyWriter(format)
                     .write(new MappingWriter(format), next)

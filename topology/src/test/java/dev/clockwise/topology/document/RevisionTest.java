@@ -31,7 +31,11 @@ class RevisionTest {
         for (MatchResult example : examples) {
             Revision copying = Revision.of(Topology.of(Node.of("a")))
                     .thenCopying(TopologyDocument.parse(example.group(1), "example"));
-            for (Revision revision : List.of(copying, copying.thenHolding(Instant.ofEpochMilli(1234567)))) {
+            byte[] big = "123456789".getBytes(StandardCharsets.UTF_8);
+            Revision pausing = copying.thenPausing(List.of(big, new byte[0]), Instant.EPOCH);
+            assertThat(pausing.held()).containsExactly(0L, 3421780262L);
+            assertThat(pausing.isHeld(big)).isTrue();
+            for (Revision revision : List.of(copying, pausing, copying.thenHolding(Instant.ofEpochMilli(1234567)))) {
                 byte[] document = TopologyDocument.write(revision, format).getBytes(StandardCharsets.UTF_8);
                 assertThat(TopologyDocument.parseRevision(document, "t")).isEqualTo(revision);
             }
@@ -44,6 +48,9 @@ class RevisionTest {
             next: { epoch: 2, nodes: [] } | state plain must not have next
             state: holding;next: { epoch: 2, nodes: [] } | state holding must have deadline
             state: copying;next: { epoch: 1, nodes: [] } | the epoch of next must be above 1
+            state: plain;held: [1] | state plain must not have held
+            state: copying;held: [1];next: { epoch: 2, nodes: [] } | state copying must have deadline
+            held: [user] | a digest in held must be
             state: draining | draining
             deadline: soon | deadline must be a time
             next: 5 | next must be a mapping

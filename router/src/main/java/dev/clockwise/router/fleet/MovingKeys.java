@@ -1,0 +1,95 @@
+package dev.clockwise.router.fleet;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.router.node.NodeAddress;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Says from where to where a key moves between two topologies. Routers and movers both ask here, so they agree. A key
+ * moves if its server changes, whatever the ids of the nodes are. Immutable, and safe for any thread.
+ */
+public final class MovingKeys {
+
+    private final Placement before;
+    private final Placement after;
+
+    /** By the id of the node. */
+    private final Map<String, String> serversBefore;
+
+    private final Map<String, String> serversAfter;
+
+    private MovingKeys(Placement before, Placement after) {
+        this.before = before;
+        this.after = after;
+        this.serversBefore = servers(before.topology());
+        this.serversAfter = servers(after.topology());
+    }
+
+    /**
+     * The keys that move between two topologies.
+     *
+     * @throws IllegalArgumentException if a node has no address
+     */
+    public static MovingKeys of(Topology before, Topology after) {
+        Placement placed = Placement.of(before);
+        return of(placed, placed.changedTo(after));
+    }
+
+    /** The same for topologies that are placed already. */
+    public static MovingKeys of(Placement before, Placement after) {
+        return new MovingKeys(before, after);
+    }
+
+    private static Map<String, String> servers(Topology topology) {
+        Map<String, String> servers = new HashMap<>();
+        topology.nodes().forEach(node -> servers.put(node.id(), server(node)));
+        return servers;
+    }
+
+    /**
+     * The server of a node: {@code host:port} in lower case. Two names of one host count as two servers here. So compare
+     * run ids before you delete a key. This parses the address: do not call it for each key.
+     */
+    public static String server(Node node) {
+        return NodeAddress.of(node).toString().toLowerCase(Locale.ROOT);
+    }
+
+    /** The placement before the move. */
+    public Placement before() {
+        return before;
+    }
+
+    /** The placement after the move. */
+    public Placement after() {
+        return after;
+    }
+
+    /** The owner of a key before the move. */
+    public Node from(byte[] key) {
+        return before.owner(key);
+    }
+
+    /** The owner of a key after the move. */
+    public Node to(byte[] key) {
+        return after.owner(key);
+    }
+
+    /** The {@linkplain #server server} of a key before the move; empty if no node owns it. */
+    public String fromServer(byte[] key) {
+        return serversBefore.getOrDefault(from(key).id(), "");
+    }
+
+    /** The {@linkplain #server server} of a key after the move; empty if no node owns it. */
+    public String toServer(byte[] key) {
+        return serversAfter.getOrDefault(to(key).id(), "");
+    }
+
+    /** Whether the server of a key changes. */
+    public boolean moves(byte[] key) {
+        return !fromServer(key).equals(toServer(key));
+    }
+}
