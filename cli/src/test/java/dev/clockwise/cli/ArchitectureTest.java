@@ -45,7 +45,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.hash",
                         "dev.clockwise.imports",
                         "dev.clockwise.movement",
-                        "dev.clockwise.mover",
+                        "dev.clockwise.mover..",
                         "dev.clockwise.placement",
                         "dev.clockwise.planner",
                         "dev.clockwise.router.fleet",

@@ -2,6 +2,7 @@ package dev.clockwise.mover;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.testkit.ModuleArchitecture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ class ArchitectureTest extends ModuleArchitecture {
     ArchitectureTest() {
         super(
                 Audit.class,
-                List.of("dev.clockwise.mover"),
+                List.of("dev.clockwise.mover.line", "dev.clockwise.mover.copy", "dev.clockwise.mover.audit", "dev.clockwise.mover.move"),
                 List.of(
                         "dev.clockwise",
                         "dev.clockwise.router..",
@@ -27,13 +28,13 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void oneClassCallsTheRouter() {
+    void oneRoomKnowsTheConnectionsOfTheRouter() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.Nodes(\\$.*)?")
+                .resideOutsideOfPackage("..line")
                 .should()
                 .accessClassesThat()
-                .resideInAnyPackage("dev.clockwise.router..", "io.netty..")
+                .haveNameMatching(".*\\.(NodeConnection|Dialer|Fleet|FleetLoop|Ask)|io\\.netty\\.buffer\\..*")
                 .check(classes);
     }
 }

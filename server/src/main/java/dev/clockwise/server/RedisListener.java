@@ -1,8 +1,8 @@
 package dev.clockwise.server;
 
-import dev.clockwise.mover.Nameplates;
-import dev.clockwise.mover.OldValueWatch;
-import dev.clockwise.mover.OldValues;
+import dev.clockwise.mover.audit.Nameplates;
+import dev.clockwise.mover.audit.OldValueWatch;
+import dev.clockwise.mover.audit.OldValues;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;

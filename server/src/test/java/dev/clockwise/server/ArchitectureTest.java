@@ -25,7 +25,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.topology..",
                         "dev.clockwise.hash",
                         "dev.clockwise.local",
-                        "dev.clockwise.mover",
+                        "dev.clockwise.mover.audit",
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",

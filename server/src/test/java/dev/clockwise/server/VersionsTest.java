@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.mover.Routers;
+import dev.clockwise.mover.audit.Routers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.document.DocumentFormat;

@@ -1,8 +1,8 @@
 package dev.clockwise.cli.audit;
 
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.Audit;
-import dev.clockwise.mover.Removal;
+import dev.clockwise.mover.audit.Audit;
+import dev.clockwise.mover.audit.Removal;
 import dev.clockwise.topology.json.Json;
 
 /** Prints an {@link AuditReport} as one JSON document. */

@@ -1,6 +1,6 @@
 package dev.clockwise.cli.audit;
 
-import dev.clockwise.mover.Audit.Count;
+import dev.clockwise.mover.audit.Audit.Count;
 import java.util.List;
 import java.util.Objects;
 

@@ -3,8 +3,8 @@ package dev.clockwise.cli.audit;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.Audit.Count;
-import dev.clockwise.mover.Removal;
+import dev.clockwise.mover.audit.Audit.Count;
+import dev.clockwise.mover.audit.Removal;
 import dev.clockwise.topology.text.Wording;
 
 /** Prints an {@link AuditReport} for people. */

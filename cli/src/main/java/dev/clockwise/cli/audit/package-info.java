@@ -1,5 +1,5 @@
 /**
- * The verb {@code audit}. {@code AuditCommand} runs {@link dev.clockwise.mover.Audit} and asks before it removes.
+ * The verb {@code audit}. {@code AuditCommand} runs {@link dev.clockwise.mover.audit.Audit} and asks before it removes.
  * {@code AuditText} and {@code AuditJson} render one {@code AuditReport}.
  */
 @NullMarked

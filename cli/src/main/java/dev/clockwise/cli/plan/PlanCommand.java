@@ -14,7 +14,7 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.OldValues;
+import dev.clockwise.mover.audit.OldValues;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Wording;

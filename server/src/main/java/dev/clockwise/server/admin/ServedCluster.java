@@ -1,6 +1,6 @@
 package dev.clockwise.server.admin;
 
-import dev.clockwise.mover.OldValues;
+import dev.clockwise.mover.audit.OldValues;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.redis.RedisClient;

@@ -1,4 +1,4 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,7 +1,8 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.line.Nodes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +40,7 @@ record Nameplate(String router, String serves, long version, long standInMillis,
     /** Passwords are left out: others can read the digest. */
     static String addresses(Topology topology) {
         return Integer.toHexString(
-                topology.nodes().stream().map(Nodes::hostAndPort).toList().hashCode());
+                topology.nodes().stream().map(Nodes::place).toList().hashCode());
     }
 
     /** The routers in a reply to {@code CLIENT LIST}. */

@@ -1,4 +1,4 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Node;
 import java.util.HashMap;

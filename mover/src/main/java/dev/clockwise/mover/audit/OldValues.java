@@ -1,7 +1,10 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.line.Visit;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.time.Duration;
@@ -123,7 +126,7 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
         /** Another router may have made the change first. Then its clients have written here with good right. */
         private boolean isServedAlready(Visit visit) {
             String role = Nameplate.role(after.topology(), visit.node());
-            return visit.routers().stream().anyMatch(plate -> plate.serves().equals(role));
+            return Nameplate.in(visit.clients()).stream().anyMatch(plate -> plate.serves().equals(role));
         }
     }
 }

@@ -1,7 +1,9 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.line.Line;
+import dev.clockwise.mover.line.RunningRouter;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
@@ -34,7 +36,7 @@ public final class Nameplates implements AutoCloseable {
 
     private final Disagreements disagreements;
     private long seconds;
-    private final Nodes nodes;
+    private final RunningRouter router;
     private final long standInMillis;
     private final Map<Node, Shown> shown = new HashMap<>();
 
@@ -43,7 +45,7 @@ public final class Nameplates implements AutoCloseable {
 
     private volatile @Nullable Future<?> timer;
 
-    private record Shown(Nodes.Line line, String name) {}
+    private record Shown(Line line, String name) {}
 
     /** Nothing is shown before {@link #start}. */
     public Nameplates(Fleet fleet, Duration standInLife) {
@@ -51,16 +53,16 @@ public final class Nameplates implements AutoCloseable {
     }
 
     Nameplates(Fleet fleet, Duration standInLife, Consumer<String> log) {
-        nodes = Nodes.of(fleet);
-        disagreements = new Disagreements(nodes.name(), log);
-        standInMillis = nodes.reroutes() ? standInLife.toMillis() : 0;
-        latest = nodes.revision();
+        router = new RunningRouter(fleet);
+        disagreements = new Disagreements(router.name(), log);
+        standInMillis = router.reroutes() ? standInLife.toMillis() : 0;
+        latest = router.revision();
     }
 
     /** Begins to show them. Each second, plates are replaced whose connections broke. Call it once. */
     public void start() {
-        nodes.watch((next, placement) -> coming(next), this::refresh);
-        timer = nodes.loop().scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
+        router.watch((next, placement) -> coming(next), this::refresh);
+        timer = router.loop().scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
     }
 
     private CompletableFuture<?> coming(Revision next) {
@@ -75,7 +77,7 @@ public final class Nameplates implements AutoCloseable {
                     List.copyOf(shown.entrySet()).get(Math.floorMod(seconds / LOOK_SECONDS, shown.size()));
             CompletableFuture<?> unused = next.getValue()
                     .line()
-                    .send(List.of("CLIENT", "LIST"), List.of())
+                    .ask("CLIENT", "LIST")
                     .thenAccept(
                             clients -> disagreements.look(next.getKey(), Nameplate.in(clients.toString()), seconds));
         }
@@ -87,7 +89,7 @@ public final class Nameplates implements AutoCloseable {
     }
 
     private CompletableFuture<?> show() {
-        Revision served = nodes.revision();
+        Revision served = router.revision();
         Topology now = served.topology();
         boolean changing = latest.version() > served.version();
         Set<Node> wanted = Stream.concat(
@@ -101,16 +103,16 @@ public final class Nameplates implements AutoCloseable {
             }
         });
         String addresses = Nameplate.addresses(now);
-        Set<String> down = nodes.down();
+        Set<String> down = router.down();
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : wanted) {
             String serves = changing ? Nameplate.CHANGING : Nameplate.role(now, node);
-            String name = new Nameplate(nodes.name(), serves, served.version(), standInMillis, addresses).name();
+            String name = new Nameplate(router.name(), serves, served.version(), standInMillis, addresses).name();
             Shown old = shown.get(node);
             if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
-                Nodes.Line line = old == null ? nodes.line(node) : old.line();
+                Line line = old == null ? router.nodes().line(node) : old.line();
                 shown.put(node, new Shown(line, name));
-                replies.add(line.send(List.of("CLIENT", "SETNAME", name), List.of()));
+                replies.add(line.ask("CLIENT", "SETNAME", name));
             }
         }
         return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new));

@@ -1,7 +1,10 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Topology;
-import dev.clockwise.mover.Audit.Server;
+import dev.clockwise.mover.audit.Audit.Server;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.line.Visit;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
@@ -108,7 +111,7 @@ public final class Removal {
             throw new Stop(name(server) + " is fenced at version " + Wording.brief(fence.toString())
                     + ", and the topology has version " + revision.version() + ": name the newest one");
         }
-        List<Nameplate> plates = server.visit.routers();
+        List<Nameplate> plates = Nameplate.in(server.visit.clients());
         if (plates.isEmpty() && server.isActive() && !trusted) {
             throw new Stop("no router is connected to " + name(server) + ", so none confirms the topology" + TRUST);
         }

@@ -1,10 +1,11 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Flow;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.mover.line.RunningRouter;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
@@ -24,7 +25,7 @@ public final class OldValueWatch {
     /** A router waits no longer before it adopts a topology. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    private final Nodes nodes;
+    private final RunningRouter router;
 
     /** The search for the topology that is on its way. Used in the event loop. */
     private @Nullable Change coming;
@@ -33,14 +34,14 @@ public final class OldValueWatch {
 
     private record Change(long version, CompletableFuture<OldValues> search) {}
 
-    private OldValueWatch(Nodes nodes) {
-        this.nodes = nodes;
+    private OldValueWatch(RunningRouter router) {
+        this.router = router;
     }
 
     /** Watches a fleet until that closes. */
     public static OldValueWatch of(Fleet fleet) {
-        OldValueWatch watch = new OldValueWatch(Nodes.of(fleet));
-        watch.nodes.watch(watch::prepare, watch::changed);
+        OldValueWatch watch = new OldValueWatch(new RunningRouter(fleet));
+        watch.router.watch(watch::prepare, watch::changed);
         return watch;
     }
 
@@ -51,7 +52,7 @@ public final class OldValueWatch {
 
     private CompletableFuture<?> prepare(Revision next, Placement after) {
         changed();
-        Placement before = nodes.placement();
+        Placement before = router.placement();
         CompletableFuture<OldValues> earlier = latest;
         CompletableFuture<OldValues> search = CompletableFuture.supplyAsync(
                         () -> isSame(before, after) ? earlier.join() : search(before, after),
@@ -63,7 +64,7 @@ public final class OldValueWatch {
     }
 
     private void changed() {
-        if (coming != null && coming.version() == nodes.revision().version()) {
+        if (coming != null && coming.version() == router.revision().version()) {
             latest = coming.search();
             coming = null;
         }
@@ -77,9 +78,9 @@ public final class OldValueWatch {
                         .filter(Node::isActive)
                         .distinct()
                         .toList();
-        Set<String> rerouted = nodes.reroutes() ? nodes.down() : Set.of();
-        BooleanSupplier early = () -> nodes.placement().topology().equals(before.topology());
-        OldValues old = new OldValues.Search(nodes, before, after, rerouted, early).at(gaining, PATIENCE);
+        Set<String> rerouted = router.reroutes() ? router.down() : Set.of();
+        BooleanSupplier early = () -> router.placement().topology().equals(before.topology());
+        OldValues old = new OldValues.Search(router.nodes(), before, after, rerouted, early).at(gaining, PATIENCE);
         long epoch = after.topology().epoch();
         old.found().forEach(each -> LOG.warn("topology of epoch {}: {}; see docs/audit.md", epoch, each.sentence()));
         if (!old.unchecked().isEmpty()) {

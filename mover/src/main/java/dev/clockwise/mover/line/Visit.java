@@ -1,4 +1,4 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.line;
 
 import dev.clockwise.Node;
 import dev.clockwise.wire.resp.Value;
@@ -17,15 +17,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** A conversation with one node. Its methods wait, so no event loop may call them. They throw {@link Stop}. */
-final class Visit implements AutoCloseable {
+public final class Visit implements AutoCloseable {
     /** So many keys go into one command. Other clients of the node wait for it. */
-    static final int BATCH = 250;
+    public static final int BATCH = 250;
 
     private static final int THREADS = 16;
     private static final byte[] FENCE = Nodes.FENCE.getBytes(StandardCharsets.UTF_8);
 
     private final Node node;
-    private final Nodes.Line line;
+    private final Line line;
     private final long start = System.nanoTime();
     private final long nanos;
     private String cursor = "0";
@@ -33,14 +33,14 @@ final class Visit implements AutoCloseable {
     private long seen;
 
     /** A visit that may take so many nanoseconds in all. Each command has the timeouts of the connection, too. */
-    Visit(Nodes nodes, Node node, long nanos) {
+    public Visit(Nodes nodes, Node node, long nanos) {
         this.node = node;
         this.line = nodes.line(node);
         this.nanos = nanos;
     }
 
     /** Does the same for several nodes at a time, so that a silent one does not hold up the others. */
-    static <T> void each(Collection<T> nodes, Consumer<T> work) {
+    public static <T> void each(Collection<T> nodes, Consumer<T> work) {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> new Thread(task, "clockwise-visit"));
         try {
             CompletableFuture.allOf(nodes.stream()
@@ -52,34 +52,34 @@ final class Visit implements AutoCloseable {
         }
     }
 
-    Node node() {
+    /** The node at the other end. */
+    public Node node() {
         return node;
     }
 
-    Value ask(String... words) {
-        return await(words[0], line.send(List.of(words), List.of()));
+    /** The reply to a command. */
+    public Value ask(String... words) {
+        return await(words[0], line.ask(List.of(words), List.of()));
     }
 
-    Value ask(String command, List<byte[]> keys) {
-        return await(command, line.send(List.of(command), keys));
+    /** The reply to a command on keys. */
+    public Value ask(String command, List<byte[]> keys) {
+        return await(command, line.ask(List.of(command), keys));
     }
 
     /** Sends the command once for each key, in one pipeline. */
-    List<Value> askEach(String command, List<byte[]> keys) {
+    public List<Value> askEach(String command, List<byte[]> keys) {
         List<CompletableFuture<Value>> replies = keys.stream()
-                .map(key -> line.send(List.of(command), List.of(key)))
+                .map(key -> line.ask(List.of(command), List.of(key)))
                 .toList();
         return replies.stream().map(reply -> await(command, reply)).toList();
     }
 
-    private Value await(String command, CompletableFuture<Value> reply) {
+    private <T> T await(String command, CompletableFuture<T> reply) {
         try {
             return reply.get(nanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw new Stop(
-                    command + " failed at node " + node.quotedId() + ": "
-                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
-                    e);
+            throw new Stop(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
         } catch (TimeoutException e) {
             throw new Stop("node " + node.quotedId() + " did not answer " + command + " in time", e);
         } catch (InterruptedException e) {
@@ -88,40 +88,35 @@ final class Visit implements AutoCloseable {
         }
     }
 
-    long number(Value reply) {
+    /** The number that a reply must be. */
+    public long number(Value reply) {
         if (reply instanceof Value.Number number) {
             return number.number();
         }
-        throw noRedis();
+        throw line.noRedis();
     }
 
     /** A field of {@code INFO}. */
-    String field(String section, String name) {
-        return ask("INFO", section)
-                .toString()
-                .lines()
-                .filter(each -> each.startsWith(name + ":"))
-                .map(each -> each.substring(name.length() + 1))
-                .findFirst()
-                .orElseThrow(this::noRedis);
+    public String field(String section, String name) {
+        return await("INFO", line.field(section, name));
     }
 
-    /** The routers that are connected to the node. */
-    List<Nameplate> routers() {
-        return Nameplate.in(ask("CLIENT", "LIST").toString());
+    /** The reply to {@code CLIENT LIST}. */
+    public String clients() {
+        return ask("CLIENT", "LIST").toString();
     }
 
     /** Whether {@link #nextKeys} has more to give within a budget of keys. */
-    boolean hasKeys(long budget) {
+    public boolean hasKeys(long budget) {
         return !sawAll && seen < budget;
     }
 
     /** The next step of the walk over the node's keys. The fence is left out. */
-    List<byte[]> nextKeys() {
+    public List<byte[]> nextKeys() {
         if (!(ask("SCAN", cursor, "COUNT", Integer.toString(BATCH)) instanceof Value.Values page
                 && page.values().size() == 2
                 && page.values().get(1) instanceof Value.Values found)) {
-            throw noRedis();
+            throw line.noRedis();
         }
         List<byte[]> keys = new ArrayList<>();
         for (Value value : found.values()) {
@@ -135,16 +130,14 @@ final class Visit implements AutoCloseable {
         return keys;
     }
 
-    long seen() {
+    /** So many keys the walk has given. */
+    public long seen() {
         return seen;
     }
 
-    boolean sawAll() {
+    /** Whether the walk is over. */
+    public boolean sawAll() {
         return sawAll;
-    }
-
-    private Stop noRedis() {
-        return new Stop("node " + node.quotedId() + " does not answer like a Redis server: check its address");
     }
 
     @Override

@@ -1,8 +1,11 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.line.Visit;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;

@@ -1,6 +1,9 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import dev.clockwise.Node;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.line.Visit;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
@@ -101,7 +104,7 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
     }
 
     private static Map<String, Seen> at(Visit visit, Revision revision) {
-        String clients = visit.ask("CLIENT", "LIST").toString();
+        String clients = visit.clients();
         // A router without a plate tells its version by its newest connection.
         Map<String, Nameplate> byRouter = new HashMap<>();
         Nameplate.in(clients).forEach(plate -> byRouter.put(plate.router(), plate));

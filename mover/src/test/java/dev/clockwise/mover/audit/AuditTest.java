@@ -1,10 +1,12 @@
-package dev.clockwise.mover;
+package dev.clockwise.mover.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Visit;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;

@@ -1,0 +1,119 @@
+package dev.clockwise.mover.line;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.wire.resp.RequestReader;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to a node. It never connects again, so all its commands reach the same server, and none is sent twice. It
+ * ends at the first command without an answer. Results fail with {@link Stop}.
+ *
+ * <p>Safe for any thread. In the event loop it sends at once, and all commands of one turn leave together.
+ */
+public final class Line {
+    private final Nodes nodes;
+    private final Node node;
+    private final Supplier<NodeConnection> connector;
+    private @Nullable NodeConnection connection;
+
+    Line(Nodes nodes, Node node, Supplier<NodeConnection> connector) {
+        this.nodes = nodes;
+        this.node = node;
+        this.connector = connector;
+    }
+
+    /** The node at the other end. */
+    public Node node() {
+        return node;
+    }
+
+    /** Sends a command. An error reply fails the result. */
+    public CompletableFuture<Value> ask(String... words) {
+        return ask(List.of(words), List.of());
+    }
+
+    /** The same with keys behind the words. */
+    public CompletableFuture<Value> ask(List<String> words, List<byte[]> keys) {
+        return send(Stream.concat(words.stream().map(Ask::bytes), keys.stream()).toArray(byte[][]::new))
+                .thenApply(reply -> {
+                    if (reply instanceof Value.Error error) {
+                        String why = failed(words.get(0), error.text());
+                        throw error.text().matches("(BUSY|LOADING) .*") ? Stop.doubt(why) : new Stop(why);
+                    }
+                    return reply;
+                });
+    }
+
+    /** Sends a command. An error reply is a {@link Value.Error}. The result fails only if the line is lost. */
+    public CompletableFuture<Value> send(byte[]... words) {
+        byte[] command = words[0];
+        return nodes.inLoop(() -> {
+            if (connection == null) {
+                connection = connector.get();
+            }
+            NodeConnection open = connection;
+            CompletableFuture<Value> reply = new CompletableFuture<>();
+            open.send(new OwnCall(
+                    RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(),
+                    bytes -> reply.complete(ValueParser.parse(bytes)),
+                    failure -> {
+                        if (!open.isClosed()) {
+                            nodes.loop().execute(open::abort);
+                        }
+                        reply.completeExceptionally(
+                                Stop.doubt(failed(new String(command, StandardCharsets.UTF_8), failure.error())));
+                    }));
+            return reply;
+        });
+    }
+
+    private String failed(String command, String error) {
+        return command + " failed at node " + node.quotedId() + ": " + error;
+    }
+
+    /** A field of {@code INFO}. */
+    public CompletableFuture<String> field(String section, String name) {
+        return fields(section).thenApply(fields -> Optional.ofNullable(fields.get(name)).orElseThrow(this::noRedis));
+    }
+
+    /** The fields of a section of {@code INFO}. */
+    public CompletableFuture<Map<String, String>> fields(String section) {
+        return ask("INFO", section).thenApply(text -> text.toString()
+                .lines()
+                .map(line -> line.split(":", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first)));
+    }
+
+    Stop noRedis() {
+        return new Stop("node " + node.quotedId() + " does not answer like a Redis server: check its address");
+    }
+
+    /** Ask this in the event loop. */
+    public boolean isBroken() {
+        return connection != null && connection.isClosed();
+    }
+
+    /** Closes it when all its commands have their replies. */
+    public void close() {
+        nodes.loop().execute(() -> {
+            if (connection != null) {
+                connection.close();
+            }
+        });
+    }
+}
