@@ -1,5 +1,6 @@
 package dev.clockwise.router;
 
+import dev.clockwise.topology.FixedTopologySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
@@ -16,8 +17,6 @@ import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.redis.Admission;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.DocumentFormat;
-import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
@@ -39,9 +38,6 @@ import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.util.concurrent.MockTicker;
 import io.netty.util.concurrent.Ticker;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -49,7 +45,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The whole router runs in the test's thread, on a clock and a network of the test's own. */
 class VirtualClockTest implements Environment {
@@ -102,7 +97,7 @@ class VirtualClockTest implements Environment {
     }
 
     @Test
-    void aTimeoutOfAnHourEndsWhenTheTestSaysSo(@TempDir Path folder) throws IOException {
+    void aTimeoutOfAnHourEndsWhenTheTestSaysSo() {
         Channel node = new ServerBootstrap()
                 .group(loop)
                 .channel(LocalServerChannel.class)
@@ -110,12 +105,9 @@ class VirtualClockTest implements Environment {
                 .bind(new LocalAddress("a"))
                 .channel();
         pass(0);
-        Path file = Files.writeString(
-                folder.resolve("topology.yaml"),
-                TopologyDocument.write(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))), DocumentFormat.YAML));
         FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofHours(1)))
                 .withChecks(new Checks(null, 3, 3));
-        try (TopologySource source = TopologySource.open(file);
+        try (TopologySource source = new FixedTopologySource(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))));
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
             FleetLoop nodes = router.fleet().loops().get(0);
             Connection client =

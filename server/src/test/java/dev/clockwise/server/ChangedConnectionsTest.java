@@ -10,7 +10,6 @@ import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.protocol.Ask;
-import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
@@ -38,8 +37,7 @@ class ChangedConnectionsTest extends OnTwoServers {
             assertThat(client.ask("HELLO " + version)).contains("proto");
             assertThat(client.ask("SET k 1")).isEqualTo(OK);
         }
-        fleet.replace("unreadable"); // else the router would see that the fence is above its store, and correct it
-        assertThat(first.ask("SET " + Fence.KEY + " 7")).isEqualTo(OK);
+        FenceTest.setFence(first, 7);
         assertThat(first.ask("CLIENT KILL TYPE normal")).startsWith(":");
         for (Talk client : clients) {
             eventually(() -> assertThat(client.ask("GET k")).contains("fenced"));

@@ -1,5 +1,6 @@
 package dev.clockwise.server;
 
+import dev.clockwise.router.protocol.Ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,6 +42,15 @@ class FenceTest {
     void stop() throws IOException {
         direct.close();
         node.close();
+    }
+
+    static void setFence(Talk server, long version) throws IOException {
+        put(server, Fence.text(version, server.ask("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1")));
+    }
+
+    private static void put(Talk server, String value) throws IOException {
+        server.send(Talk.request(Ask.bytes("SET"), Ask.bytes(Fence.KEY), Ask.bytes(value)));
+        assertThat(server.read()).isEqualTo(Ask.bytes(OK));
     }
 
     private Path write(long epoch) throws IOException {

@@ -32,6 +32,11 @@ public final class FixedTopologySource implements TopologySource {
     }
 
     @Override
+    public boolean isRemote() {
+        return false;
+    }
+
+    @Override
     public Revision current() {
         return feed.current();
     }

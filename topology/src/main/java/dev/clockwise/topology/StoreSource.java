@@ -295,6 +295,11 @@ public final class StoreSource implements TopologySource {
     }
 
     @Override
+    public boolean isRemote() {
+        return !(store instanceof FileStore);
+    }
+
+    @Override
     public Revision current() {
         return feed.current();
     }

@@ -6,7 +6,6 @@ import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -72,11 +71,16 @@ public interface TopologySource extends AutoCloseable {
     CompletionStage<Revision> read();
 
     /**
-     * Like {@link #read}, and it proves that nothing newer was published before this call. Routers lower fences by it. So it
-     * fails for a source that has no store, or only a copy that may be late, such as a mounted ConfigMap.
+     * Like {@link #read}, and it proves that nothing newer was published before this call. Fences are written by it. So it
+     * fails for a source that has only a copy that may be late, such as a mounted ConfigMap.
      */
     default CompletionStage<Revision> readNewest() {
-        return CompletableFuture.failedFuture(new IllegalStateException(name() + " has no store to ask"));
+        return read();
+    }
+
+    /** Whether others may publish while this process cannot read the store. That is not so for a file. */
+    default boolean isRemote() {
+        return true;
     }
 
     /** All that the history still has, oldest first. The last entry is the current one. Waits for the store. */

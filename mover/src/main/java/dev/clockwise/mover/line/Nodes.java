@@ -14,7 +14,6 @@ import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -73,10 +72,10 @@ public final class Nodes implements AutoCloseable {
                 loop,
                 new LoopFlush(loop),
                 options.apply(NodeOptions.of(MOVER + version)),
-                new Dialer.Shared(() -> source.readNewest().thenApply(Revision::version)));
+                new Dialer.Shared(source));
         return new Nodes(
                 loop,
-                (node, protocol) -> NodeConnection.exclusive(node, protocol, dialer, () -> version, id -> {}),
+                (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version),
                 afterClose);
     }
 

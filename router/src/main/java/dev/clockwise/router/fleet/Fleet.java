@@ -57,7 +57,7 @@ public final class Fleet implements AutoCloseable {
                 first,
                 options,
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)));
-        Dialer.Shared dialing = new Dialer.Shared(() -> source.readNewest().thenApply(Revision::version));
+        Dialer.Shared dialing = new Dialer.Shared(source);
         for (EventLoop loop : environment.loops()) {
             loops.put(
                     loop, new FleetLoop(environment, loop, protocol, options.nodes(), dialing, state, loops.isEmpty()));

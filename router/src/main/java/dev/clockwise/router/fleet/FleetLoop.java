@@ -159,7 +159,7 @@ public final class FleetLoop {
                 return known.get(i);
             }
         }
-        NodeConnection opened = NodeConnection.shared(node, spoken, dialer, () -> versionFor(node), observer);
+        NodeConnection opened = NodeConnection.shared(node, spoken, dialer, this::versionFor, observer);
         known.add(opened);
         return opened;
     }
@@ -173,7 +173,7 @@ public final class FleetLoop {
 
     /** A new connection for one user, who must close it. It ends when it breaks. */
     public NodeConnection exclusive(Node node, NodeProtocol spoken) {
-        NodeConnection own = NodeConnection.exclusive(node, spoken, dialer, () -> versionFor(node), broken -> {
+        NodeConnection own = NodeConnection.exclusive(node, spoken, dialer, this::versionFor, broken -> {
             if (shared.containsKey(Endpoint.of(node))) {
                 to(node).kill(broken);
             }

@@ -49,6 +49,7 @@ final class HealthChecks implements AutoCloseable {
                 connection.send(connection
                         .protocol()
                         .check(() -> tell(node, NodeHealth::checked), why -> tell(node, health -> health.failed(why))));
+                connection.keepFence();
             }
         }
         schedule();

@@ -19,6 +19,8 @@ public abstract class Call {
 
     private boolean over;
     private long deadline;
+    private long routedUnder;
+    private long nameBefore;
     private @Nullable CommandKind kind;
     private @Nullable NodeMeter meter;
     private long begun;
@@ -120,6 +122,29 @@ public abstract class Call {
     /** Whether it may be sent once more. */
     final boolean mayRepeat() {
         return kept;
+    }
+
+    /** Its bytes, while it waits to be sent. They stay its own. */
+    final ByteBuf frame() {
+        return frame;
+    }
+
+    /** The newest version that is known to send it to its node. */
+    final long routedUnder() {
+        return routedUnder;
+    }
+
+    final void routedUnder(long version) {
+        routedUnder = version;
+    }
+
+    /** The version that the connection's name should get before this call leaves. */
+    final long nameBefore() {
+        return nameBefore;
+    }
+
+    final void nameBefore(long version) {
+        nameBefore = version;
     }
 
     final long deadline() {

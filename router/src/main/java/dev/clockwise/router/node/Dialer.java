@@ -1,5 +1,10 @@
 package dev.clockwise.router.node;
 
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.TopologySource;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,13 +16,13 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** Opens channels to nodes within one event loop. Used in that loop. */
 public final class Dialer {
+
+    private static final int MOST_WARNINGS = 1000;
 
     private final EventLoop loop;
     private final LoopFlush flush;
@@ -27,17 +32,18 @@ public final class Dialer {
 
     private final Killer killer = new Killer(this);
     private final Shared shared;
+    private final Set<String> warnings = new HashSet<>();
 
     /**
      * What the dialers of one router share.
      *
-     * @param storedVersion reads the version of the topology from the store itself, and does not wait
+     * @param source is asked when a node has no fence, or a newer one
      * @param doubtful by host and port, so it outlasts a node's id and password
      */
-    public record Shared(Supplier<CompletionStage<Long>> storedVersion, Map<String, DoubtfulConnections> doubtful) {
+    public record Shared(TopologySource source, Map<String, DoubtfulConnections> doubtful) {
         /** For a router that has no connection yet. */
-        public Shared(Supplier<CompletionStage<Long>> storedVersion) {
-            this(storedVersion, new ConcurrentHashMap<>());
+        public Shared(TopologySource source) {
+            this(source, new ConcurrentHashMap<>());
         }
     }
 
@@ -63,13 +69,26 @@ public final class Dialer {
         return killer;
     }
 
-    /** The version in the store. It completes in this loop, and fails if the store is silent for the time of a connect. */
+    /** The version in the store. It completes in this loop, and fails if the store stays silent. */
     CompletableFuture<Long> storedVersion() {
         CompletableFuture<Long> version =
-                shared.storedVersion().get().toCompletableFuture().copy();
+                shared.source().readNewest().toCompletableFuture().thenApply(Revision::version);
+        Duration patience = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
         Future<?> timer = loop.schedule(
-                () -> version.cancel(false), options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+                () -> version.cancel(false), patience.toNanos(), TimeUnit.NANOSECONDS);
         return version.whenCompleteAsync((found, problem) -> timer.cancel(false), loop);
+    }
+
+    boolean hasRemoteStore() {
+        return shared.source().isRemote();
+    }
+
+    /** Whether this loop has not given this warning lately. */
+    boolean isNews(String warning) {
+        if (warnings.size() == MOST_WARNINGS) {
+            warnings.clear();
+        }
+        return warnings.add(warning);
     }
 
     EventLoop loop() {

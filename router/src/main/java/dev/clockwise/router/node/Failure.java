@@ -16,6 +16,8 @@ public record Failure(Kind kind, String text) {
         BUSY("BUSY"),
         /** It was never sent, because too many calls wait. */
         OVERLOADED("OVERLOADED"),
+        /** It was not carried out, because its keys began to move while it waited for the node. */
+        STALE("TRYAGAIN"),
         /** Its bytes may have left, so that nobody knows whether it was carried out. It is never sent again. */
         UNKNOWN("OUTCOMEUNKNOWN");
 

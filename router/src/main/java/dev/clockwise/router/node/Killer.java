@@ -25,7 +25,7 @@ final class Killer {
         }
         CompletableFuture<@Nullable String> result = new CompletableFuture<>();
         running.put(doubtful, result);
-        NodeConnection fresh = NodeConnection.exclusive(node, protocol.control(), dialer, () -> 0, id -> {});
+        NodeConnection fresh = NodeConnection.exclusive(node, protocol.control(), dialer, any -> 0, id -> {});
         List<String> problems = new ArrayList<>();
         CompletableFuture<?>[] answers = doubtful.first(dialer.options().waiting()).stream()
                 .map(id -> protocol.ensureDead(fresh, id).thenAccept(problem -> {
@@ -40,7 +40,7 @@ final class Killer {
                 .whenCompleteAsync(
                         (done, unanswered) -> {
                             if (unanswered != null) {
-                                problems.add(fresh.isClosed() ? fresh.status().cause() : NodeConnection.SILENT);
+                                problems.add(fresh.isClosed() ? fresh.status().cause() : NodeErrors.SILENT);
                             }
                             fresh.abort();
                             running.remove(doubtful);

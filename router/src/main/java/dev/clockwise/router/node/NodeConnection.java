@@ -2,17 +2,14 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that was not sent waits for the connection until its time is over. One that may have left gets no second
  * chance when the connection breaks, unless it {@linkplain Call#mayRepeat() may be repeated}.
  *
- * <p>Calls also wait while the node has {@link DoubtfulConnections}. Used in one event loop.
+ * <p>This class keeps the state. A new channel passes the {@link Entrance}, then the {@link KillWait}, and then carries the
+ * {@link Traffic}. Used in one event loop.
  */
 public final class NodeConnection {
-
-    static final String SILENT = "did not reply in time";
-    private static final String BUSY = NodeProtocol.RUNS_SCRIPT;
-
-    /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
-    private static final int STUCK = 3;
 
     /** So many bytes may wait for the connection before no more calls should. */
     private static final long MUCH_WAITING = 1 << 20;
@@ -50,90 +42,59 @@ public final class NodeConnection {
     }
 
     private final Node node;
-    private final NodeAddress address;
-    private final NodeErrors errors;
-    private final NodeMeter meter;
     private final NodeProtocol protocol;
     private final Dialer dialer;
-    private final NodeOptions options;
-    private final EventLoop loop;
-    private final LongSupplier topology;
+    private final Versions versions;
     private final NodeObserver observer;
-    /** Whether it ends when it breaks, because what the node remembers of it is lost. */
-    private final boolean once;
-    /** Ends a channel at the node that broke with calls unanswered. */
-    private final Consumer<ConnectionId> killer;
 
-    /** Counts the large calls without a reply. A shared connection is never evicted. */
-    private final Memory.Account account;
+    /** Ends a channel at the node that broke with calls unanswered. Only an exclusive connection has it. */
+    private final @Nullable Consumer<ConnectionId> killer;
 
-    private long heldBytes;
-
+    private final Traffic traffic;
     private final PendingCalls calls;
+    private final KillWait kills;
+    private final ConnectionName name;
     private final List<Runnable> onWritable = new ArrayList<>();
     private final List<Runnable> onSettled = new ArrayList<>();
-    private final DoubtfulConnections doubtful;
-
-    private final Events events = new Events();
 
     private State state = State.IDLE;
+    private Role role = Role.ROUTER;
     private @Nullable PushListener pushes;
     private @Nullable NodeLink link;
-    private @Nullable ConnectionId identity;
-    /** Whether the last connect failed, so that calls fail at once. */
-    private boolean down;
-
-    /** Whether it failed because the node runs a script. */
-    private boolean busy;
-
+    private @Nullable Entrance entrance;
     private @Nullable Future<?> reconnect;
-
-    private int failures;
-
-    /** The name that the node was told last. */
-    private String named = "";
-
     private String cause = "not connected yet";
+    private int failures;
+    private boolean down;
     private boolean closing;
-
-    /** Whether calls wait for a round of the {@link Killer}. */
-    private boolean held;
-
     private boolean forClient;
+
+    /** The version that the name gets behind the calls that wait. */
+    private long nextName;
 
     private NodeConnection(
             Node node,
             NodeProtocol protocol,
             Dialer dialer,
-            LongSupplier topology,
+            Versions versions,
             NodeObserver observer,
             @Nullable Consumer<ConnectionId> killer) {
         this.node = node;
-        this.address = NodeAddress.of(node);
-        this.errors = new NodeErrors(node, address);
-        this.meter = dialer.meters().of(node.id());
         this.protocol = protocol;
         this.dialer = dialer;
-        this.options = dialer.options();
-        this.loop = dialer.loop();
-        this.calls = new PendingCalls(loop, new Late());
-        this.topology = topology;
+        this.versions = versions;
         this.observer = observer;
-        this.once = killer != null;
-        this.account = dialer.memory().open(loop, once ? this::abort : null);
-        this.killer = killer == null ? id -> {} : killer;
-        this.doubtful = dialer.doubtful(address);
+        this.killer = killer;
+        this.traffic = new Traffic(this, dialer, versions);
+        this.calls = traffic.calls();
+        this.kills = new KillWait(this, traffic, dialer);
+        this.name = new ConnectionName(this, dialer);
     }
 
-    /**
-     * A connection for many clients, which is not there yet.
-     *
-     * @param topology the version of the topology that the router serves by
-     * @param observer hears whether the node can be reached
-     */
+    /** A connection for many clients, which is not there yet. The observer hears whether the node can be reached. */
     public static NodeConnection shared(
-            Node node, NodeProtocol protocol, Dialer dialer, LongSupplier topology, NodeObserver observer) {
-        return new NodeConnection(node, protocol, dialer, topology, observer, null);
+            Node node, NodeProtocol protocol, Dialer dialer, Versions versions, NodeObserver observer) {
+        return new NodeConnection(node, protocol, dialer, versions, observer, null);
     }
 
     /**
@@ -142,8 +103,15 @@ public final class NodeConnection {
      * @param killer ends it at the node, if it breaks with calls unanswered
      */
     public static NodeConnection exclusive(
-            Node node, NodeProtocol protocol, Dialer dialer, LongSupplier topology, Consumer<ConnectionId> killer) {
-        return new NodeConnection(node, protocol, dialer, topology, new NodeObserver() {}, killer);
+            Node node, NodeProtocol protocol, Dialer dialer, Versions versions, Consumer<ConnectionId> killer) {
+        return new NodeConnection(node, protocol, dialer, versions, new NodeObserver() {}, killer);
+    }
+
+    /** An exclusive connection that is refused if the node's fence is above the mover's own version. */
+    public static NodeConnection mover(Node node, NodeProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
+        NodeConnection connection = exclusive(node, protocol, dialer, any -> ownVersion.getAsLong(), id -> {});
+        connection.role = Role.MOVER;
+        return connection;
     }
 
     /** The protocol that it was opened with. */
@@ -153,12 +121,23 @@ public final class NodeConnection {
 
     /** How the node knows it; null while it is not connected, or if the node does not tell. */
     public @Nullable ConnectionId id() {
-        return identity;
+        return entrance == null ? null : entrance.id();
+    }
+
+    /** The run id of the server; {@link Greeting#UNKNOWN_RUN} while it is not connected, or if the server does not tell. */
+    public String runId() {
+        return entrance == null ? Greeting.UNKNOWN_RUN : entrance.runId();
+    }
+
+    /** Reads the version from the store itself, now. It completes in this event loop. */
+    public CompletableFuture<Long> storedVersion() {
+        return dialer.storedVersion();
     }
 
     /** From now on somebody hears what the node sends that is no reply; before, that was passed over. */
     public void listen(PushListener listener) {
         pushes = listener;
+        role = role == Role.MOVER ? role : Role.SUBSCRIBER;
     }
 
     /** Counts this new connection among the {@link Descriptors} of clients. */
@@ -229,7 +208,7 @@ public final class NodeConnection {
      * waits for the connection.
      */
     public boolean isWritable() {
-        if (state == State.CONNECTING || held) {
+        if (state == State.CONNECTING || kills.isWaiting()) {
             return calls.waitingBytes() < MUCH_WAITING;
         }
         return link == null || link.isWritable();
@@ -242,141 +221,68 @@ public final class NodeConnection {
 
     /** Sends a call, or lets it wait for the connection, or lets it fail where the node is down. */
     public void send(Call call) {
-        long now = loop.ticker().nanoTime();
-        call.begin(meter, now);
-        call.deadline(now + options.replyTimeout().toNanos());
+        traffic.begin(call);
         if (closing || down) {
             call.fail(notSent());
-        } else if (call.size() >= Memory.STEP && !hold(call)) {
-            call.fail(errors.noRoom(call.size()));
-        } else if (state == State.READY && link != null && !mustWait()) {
-            calls.sent(call);
-            link.send(call);
-        } else if (calls.waiting() >= options.waiting()) {
-            call.fail(errors.overloaded(calls.waiting()));
+        } else if (!traffic.findRoom(call)) {
+            call.fail(traffic.errors().noRoom(call.size()));
+        } else if (state == State.READY && link != null && !kills.mustWait()) {
+            traffic.send(link, call);
+        } else if (calls.waiting() >= dialer.options().waiting()) {
+            call.fail(traffic.errors().overloaded(calls.waiting()));
         } else {
+            call.nameBefore(nextName);
             calls.wait(call);
             if (state == State.READY && link != null) {
-                serveWhenSafe(link);
+                kills.serveWhenSafe(link);
             } else {
                 connect();
             }
         }
     }
 
-    private boolean mustWait() {
-        return held || (doubtful.holdUp(identity) && protocol != protocol.control());
-    }
-
-    /** Sends the calls that wait, as soon as no late write of another connection can follow them. */
-    private void serveWhenSafe(NodeLink opened) {
-        if (!mustWait()) {
-            serve(opened);
-        } else if (!held) {
-            held = true;
-            CompletableFuture<?> unused =
-                    dialer.killer().round(node, protocol, doubtful).thenAccept(problem -> afterRound(opened, problem));
-        }
-    }
-
-    /** A node at its maxclients takes no fresh connection. Then a shared connection sends the kills itself, one by one. */
-    private void afterRound(NodeLink opened, @Nullable String problem) {
-        ConnectionId other = doubtful.first(2).stream()
-                .filter(id -> !id.equals(identity))
-                .findFirst()
-                .orElse(null);
-        if (problem == null || problem.equals(SILENT) || problem.equals(BUSY) || once || opened != link) {
-            afterKills(opened, problem);
-        } else if (other == null) {
-            afterKills(opened, null);
-        } else {
-            sendAhead(opened, protocol.kill(other, dead -> {
-                if (dead) {
-                    doubtful.remove(other);
-                    afterRound(opened, problem);
-                } else {
-                    afterKills(opened, problem);
-                }
-            }));
-        }
-    }
-
-    /** Sends a call of the router before the calls that wait. */
-    private void sendAhead(NodeLink opened, Call call) {
-        call.deadline(loop.ticker().nanoTime() + options.connectTimeout().toNanos());
-        calls.sent(call);
-        opened.send(call);
-        calls.watchAnew();
-    }
-
-    private void afterKills(NodeLink opened, @Nullable String problem) {
-        if (opened != link) {
-            return;
-        }
-        held = false;
-        if (problem == null || !mustWait()) {
-            serveWhenSafe(opened);
-        } else if (once || calls.unanswered() == 0) {
-            opened.lose(problem);
-        } else {
-            // The channel stays for the replies that are still to come.
-            List<Call> unsent = Stream.generate(() -> Objects.requireNonNull(calls.nextWaiting()))
-                    .limit(calls.waiting())
-                    .toList();
-            unsent.forEach(call -> call.fail(problem.equals(BUSY) ? errors.busy() : errors.down(problem)));
-            resume();
-        }
-    }
-
-    /** A write may still arrive over the present channel, though its client hears of a failure. */
-    private void doubt() {
-        if (state == State.READY && pushes == null && protocol != protocol.control()) {
-            doubtful.add(identity);
-        }
-    }
-
-    /** Counts the bytes of a call until it ends. Returns false if there is no room. */
-    private boolean hold(Call call) {
-        int size = call.size();
-        if (!account.tryHold(heldBytes + size)) {
-            return false;
-        }
-        heldBytes += size;
-        call.whenOver(() -> {
-            heldBytes -= size;
-            account.hold(heldBytes);
-        });
-        return true;
-    }
-
-    /** Puts the present version into the connection's name, behind all that was sent. Not within a transaction. */
+    /** Puts the present version into the connection's name, behind all calls so far, sent or not. Not within a transaction. */
     public void rename() {
-        if (state == State.READY && !closing && !named.isEmpty() && !named.equals(presentName())) {
-            send(protocol.rename(nextName(), () -> {
-                named = options.name();
-                Future<?> unused = loop.schedule(this::renameShared, 1, TimeUnit.SECONDS);
-            }));
+        nextName = version();
+        renameIfDue();
+    }
+
+    void renameIfDue() {
+        if (state == State.READY && link != null && !closing && calls.waiting() == 0 && name.isBelow(nextName)) {
+            traffic.sendAhead(link, name.change(nextName));
         }
     }
 
-    private void renameShared() {
-        if (!once) {
-            rename();
+    /** Writes the node's fence again if it is lost, so that new connections need no store. */
+    public void keepFence() {
+        if (state == State.READY && entrance != null) {
+            entrance.keepFence();
         }
     }
 
-    /** A connection for subscriptions touches no key, so it tells no version. */
-    private String presentName() {
-        return pushes == null ? options.name() + ",version:" + topology.getAsLong() : options.name();
+    long version() {
+        return versions.present(node);
     }
 
-    private String nextName() {
-        named = presentName();
-        return named;
+    Role role() {
+        return role;
     }
 
-    private Failure notSent() {
-        return busy ? errors.busy() : errors.down(cause);
+    boolean isExclusive() {
+        return killer != null;
+    }
+
+    boolean mayWrite() {
+        return state == State.READY && role != Role.SUBSCRIBER && protocol != protocol.control();
+    }
+
+    @Nullable
+    NodeLink link() {
+        return link;
+    }
+
+    Failure notSent() {
+        return traffic.errors().notSent(cause);
     }
 
     private void open() {
@@ -385,7 +291,7 @@ public final class NodeConnection {
             reconnect = null;
         }
         state = State.CONNECTING;
-        dialer.dial(address, protocol, events, forClient);
+        dialer.dial(traffic.errors().address(), protocol, new Events(), forClient);
     }
 
     /** What happens to the channel to the node. */
@@ -398,28 +304,13 @@ public final class NodeConnection {
                 return;
             }
             link = opened;
-            identity = null;
-            Greeted greeting = new Greeted(opened);
-            protocol.greet(greeting).forEach(greeting::send);
+            entrance = new Entrance(NodeConnection.this, traffic, opened, name, dialer);
+            protocol.greet(entrance);
         }
 
         @Override
         public void received(NodeLink from, ByteBuf reply) {
-            Call call = calls.nextSent();
-            if (call == null) {
-                reply.release();
-                from.lose("it sent a reply that nobody asked for");
-            } else if (call.isOver()) {
-                reply.release();
-                if (identity != null && !calls.hasLate()) {
-                    doubtful.remove(identity);
-                }
-            } else {
-                if (call.blocksNanos() > 0) {
-                    calls.watchAnew(); // its timer would come too late for the next call
-                }
-                call.answer(reply, protocol.isError(reply), from.readAt());
-            }
+            traffic.received(from, reply);
             endIfDone();
         }
 
@@ -443,87 +334,32 @@ public final class NodeConnection {
         }
     }
 
-    /** What the node says to the greeting on one channel. */
-    private final class Greeted implements NodeProtocol.Greeting {
-        private final NodeLink opened;
-
-        Greeted(NodeLink opened) {
-            this.opened = opened;
-        }
-
-        @Override
-        public NodeAddress address() {
-            return address;
-        }
-
-        @Override
-        public String name() {
-            return nextName();
-        }
-
-        @Override
-        public long topologyVersion() {
-            return topology.getAsLong();
-        }
-
-        @Override
-        public CompletableFuture<Long> storedVersion() {
-            return dialer.storedVersion();
-        }
-
-        @Override
-        public void send(Call call) {
-            if (opened != link) {
-                call.fail(notSent());
-                return;
-            }
-            sendAhead(opened, call);
-        }
-
-        @Override
-        public void busy() {
-            opened.lose(BUSY);
-        }
-
-        @Override
-        public void identified(ConnectionId known) {
-            if (opened == link) {
-                identity = known;
-            }
-        }
-
-        @Override
-        public void accepted() {
-            if (opened == link && state == State.CONNECTING) {
-                serveWhenSafe(opened);
-            }
-        }
-
-        @Override
-        public void refused(String why) {
-            opened.lose(why);
-        }
+    /** Replaces a channel that is still greeting. No call has left over it, so nobody hears of that. */
+    void beginAgain(NodeLink old) {
+        old.close();
+        link = null;
+        entrance = null;
+        traffic.settle(true, cause);
+        open();
     }
 
-    private void serve(NodeLink opened) {
+    /** The channel has passed the fence. */
+    void accepted(NodeLink opened) {
+        kills.serveWhenSafe(opened);
+    }
+
+    /** Nothing holds the channel up any more. */
+    void serve(NodeLink opened) {
         if (state != State.READY) {
             state = State.READY;
             down = false;
-            busy = false;
+            cause = cause.equals(NodeProtocol.RUNS_SCRIPT) ? "it was busy" : cause;
             failures = 0;
+            nextName = isExclusive() ? nextName : version();
             observer.connected(node);
-            rename();
         }
-        while (calls.waiting() > 0 && opened == link) {
-            Call call = Objects.requireNonNull(calls.nextWaiting());
-            if (call.isAbandoned()) {
-                call.fail(notSent());
-            } else {
-                calls.sent(call);
-                opened.send(call);
-            }
-        }
-        calls.watch();
+        traffic.sendWaiting(opened, name);
+        renameIfDue();
         resume();
         run(onSettled);
         endIfDone();
@@ -531,22 +367,25 @@ public final class NodeConnection {
 
     /** The channel broke, or was not to be had. */
     private void lost(NodeLink gone, String why) {
-        closing |= once;
+        if (state == State.CONNECTING && gone.isCut() && role == Role.ROUTER && name.mayBeSealedOut()) {
+            beginAgain(gone);
+            return;
+        }
+        closing |= isExclusive();
         if (link == gone) {
             link = null;
         }
-        held = false;
         if (calls.awaitsWrite()) {
-            doubt();
+            traffic.doubt();
         }
         boolean served = state == State.READY;
-        ConnectionId unsure = served && calls.unanswered() > 0 ? identity : null;
-        identity = null;
+        ConnectionId unsure = served && calls.unanswered() > 0 ? id() : null;
+        entrance = null;
         state = closing ? State.CLOSED : served ? State.IDLE : State.DOWN;
         down = state == State.DOWN;
         cause = why;
-        busy = why.equals(BUSY);
-        if (unsure != null) {
+        boolean busy = why.equals(NodeProtocol.RUNS_SCRIPT);
+        if (unsure != null && killer != null) {
             killer.accept(unsure);
         }
         if (!closing) {
@@ -559,7 +398,7 @@ public final class NodeConnection {
                 observer.refused(node, why);
             }
         }
-        settle(served);
+        traffic.settle(served && !closing, cause);
         resume();
         run(onSettled);
         switch (state) {
@@ -580,24 +419,14 @@ public final class NodeConnection {
         }
     }
 
-    private void endIfDone() {
+    void endIfDone() {
         if (closing && state != State.CLOSED && pending() == 0) {
             end();
         }
     }
 
-    /** Decides about all calls after the channel broke: while the node served until now, it gets a second chance. */
-    private void settle(boolean served) {
-        Failure unanswered = errors.unknown("was lost (" + cause + ") before it replied");
-        if (served && !closing) {
-            calls.keep(call -> call.fail(unanswered));
-        } else {
-            calls.drop(call -> call.fail(unanswered), call -> call.fail(notSent()));
-        }
-    }
-
     private void reconnectLater() {
-        reconnect = loop.schedule(
+        reconnect = dialer.loop().schedule(
                 () -> {
                     if (state == State.DOWN) {
                         open();
@@ -607,40 +436,7 @@ public final class NodeConnection {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** What becomes of calls whose time is over. */
-    private final class Late implements PendingCalls.Listener {
-
-        @Override
-        public void notSentInTime(Call call) {
-            call.fail(call.isSent() ? errors.unknown(SILENT) : errors.unreached());
-            endIfDone();
-        }
-
-        @Override
-        public void notAnsweredInTime(Call call) {
-            if (!call.isRead()) {
-                doubt();
-            }
-            call.fail(errors.unknown(SILENT));
-        }
-
-        @Override
-        public long late(long now, long since, int count) {
-            long patience = options.replyTimeout().toNanos();
-            NodeLink present = link;
-            if (present == null) {
-                return now + patience;
-            }
-            boolean silent = now - present.readAt() >= patience;
-            boolean stuck = now - since >= STUCK * patience || count > options.waiting();
-            if (silent || stuck || state != State.READY) {
-                present.lose(SILENT);
-            }
-            return Math.max(present.readAt() + patience, now + 1);
-        }
-    }
-
-    private void resume() {
+    void resume() {
         run(onWritable);
     }
 
@@ -658,7 +454,7 @@ public final class NodeConnection {
             return;
         }
         closing = true;
-        if (pending() == 0 || (!once && state != State.READY)) {
+        if (pending() == 0 || (!isExclusive() && state != State.READY)) {
             end();
         }
     }
@@ -674,7 +470,7 @@ public final class NodeConnection {
             link.lose("the router ended the connection");
         } else {
             state = State.CLOSED;
-            settle(false);
+            traffic.settle(false, cause);
             resume();
             run(onSettled);
             calls.watchAnew();
@@ -683,6 +479,6 @@ public final class NodeConnection {
 
     @Override
     public String toString() {
-        return errors + ", " + state;
+        return traffic.errors() + ", " + state;
     }
 }

@@ -10,6 +10,20 @@ import dev.clockwise.Node;
  */
 record NodeErrors(Node node, NodeAddress address) {
 
+    static final String SILENT = "did not reply in time";
+
+    /** It takes no call, for this reason. */
+    Failure notSent(String cause) {
+        return cause.equals(NodeProtocol.RUNS_SCRIPT) ? busy() : down(cause);
+    }
+
+    /** The call's route is older than the node's fence. */
+    Failure stale() {
+        return new Failure(
+                Failure.Kind.STALE,
+                "the topology changed while this command waited for " + this + ": nothing was done; send it again");
+    }
+
     /** It cannot be reached, for this reason. */
     Failure down(String cause) {
         return new Failure(Failure.Kind.DOWN, this + " is down (" + cause + "): nothing was sent");

@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import java.io.IOException;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import io.netty.buffer.ByteBuf;
@@ -59,6 +60,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private boolean skipping;
 
     private boolean over;
+    private boolean cut;
     private long readAt;
     private long calls;
 
@@ -102,6 +104,16 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** Whether the node takes what is written. */
     boolean isWritable() {
         return channel == null || channel.isWritable();
+    }
+
+    /** Whether it has ended. */
+    boolean isOver() {
+        return over;
+    }
+
+    /** Whether the node ended it after it was connected. */
+    boolean isCut() {
+        return cut;
     }
 
     /** Ends it; nothing is told of it any more. */
@@ -209,6 +221,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        cut = true;
         lose("it closed the connection");
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
@@ -225,6 +238,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (thrown instanceof RuntimeException) {
             LOG.error("a fault of the router in a connection to a node", thrown);
         }
+        cut = thrown instanceof IOException;
         lose(words(thrown));
     }
 

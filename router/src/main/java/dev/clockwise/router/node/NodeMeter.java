@@ -25,7 +25,7 @@ public final class NodeMeter {
 
         private static Outcome of(Failure.Kind kind) {
             return switch (kind) {
-                case DOWN -> DOWN;
+                case STALE, DOWN -> DOWN;
                 case OVERLOADED, BUSY -> OVERLOADED;
                 case UNKNOWN -> UNKNOWN;
             };

@@ -2,7 +2,6 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,36 +34,6 @@ public interface NodeProtocol {
         ByteBuf error(String text);
     }
 
-    /** A new connection: what it tells the node about itself, and what it hears back. */
-    interface Greeting {
-        /** Where the node is, with user and password. */
-        NodeAddress address();
-
-        /** The name that the connection gets at the node. */
-        String name();
-
-        /** The version of the topology that the router serves by. */
-        long topologyVersion();
-
-        /** Reads that version from the store itself, now. It completes in the connection's event loop. */
-        CompletableFuture<Long> storedVersion();
-
-        /** Sends one more call of the greeting. */
-        void send(Call call);
-
-        /** The node knows the connection by this id. */
-        void identified(ConnectionId id);
-
-        /** The connection may serve. */
-        void accepted();
-
-        /** The node is alive, but runs a script and serves nobody. */
-        void busy();
-
-        /** The connection may not serve. */
-        void refused(String why);
-    }
-
     /** The version of the protocol, for people and metrics. */
     int version();
 
@@ -74,8 +43,11 @@ public interface NodeProtocol {
     /** Whether a reply is an error. */
     boolean isError(ByteBuf reply);
 
-    /** The first calls of a connection, in order. They tell the greeting how it went. */
-    List<Call> greet(Greeting greeting);
+    /** Sends the first calls of a channel. They tell the greeting how it went. */
+    void greet(Greeting greeting);
+
+    /** Writes the fence again if it is lost, over a channel that was accepted. */
+    CompletableFuture<?> keepFence(Greeting greeting);
 
     /** A call that gives the connection another name. {@code busy} hears if the node cannot do that now. */
     Call rename(String name, Runnable busy);

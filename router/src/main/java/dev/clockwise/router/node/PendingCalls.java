@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import java.util.function.Predicate;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
@@ -109,6 +110,19 @@ final class PendingCalls {
         Call next = waiting.poll();
         waitingBytes -= next == null ? 0 : next.size();
         return next;
+    }
+
+    /** Those that wait, in order. */
+    List<Call> allWaiting() {
+        return List.copyOf(waiting);
+    }
+
+    /** Takes some of those that wait. The others keep their order. */
+    List<Call> takeWaiting(Predicate<Call> chosen) {
+        List<Call> taken = waiting.stream().filter(chosen).toList();
+        waiting.removeIf(chosen);
+        taken.forEach(call -> waitingBytes -= call.size());
+        return taken;
     }
 
     /** The one that the next reply is for, which then has it, and may have failed before; null if none is. */

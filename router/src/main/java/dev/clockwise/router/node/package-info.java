@@ -1,7 +1,7 @@
 /**
  * One connection to one node, in any protocol. Begin at {@code NodeConnection}: each {@code Call} leaves in order and
  * gets the next reply. {@code PendingCalls} keeps their order and deadlines. {@code NodeLink} is one channel; the
- * {@code Dialer} opens a new one after a break.
+ * {@code Dialer} opens a new one after a break, and the {@code Entrance} leads it past the fence.
  *
  * <p>A write without an answer puts its channel among the {@code DoubtfulConnections}; new calls wait until the
  * {@code Killer} has ended it. {@code Memory} and {@code Descriptors} bound what clients may take.

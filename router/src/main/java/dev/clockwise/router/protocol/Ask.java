@@ -1,5 +1,7 @@
 package dev.clockwise.router.protocol;
 
+import java.util.function.Consumer;
+import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
@@ -49,20 +51,20 @@ public final class Ask {
 
     /** The reply to words in UTF-8. It fails with {@link Failed}. */
     public static CompletableFuture<Value> send(NodeConnection connection, String... words) {
-        return send(connection, frame(words));
+        return send(connection::send, frame(words));
     }
 
     /** The reply to words of any bytes. It fails with {@link Failed}. */
     public static CompletableFuture<Value> send(NodeConnection connection, byte[]... words) {
         return send(
-                connection,
+                connection::send,
                 RequestReader.request(ByteBufAllocator.DEFAULT, words).frame());
     }
 
-    private static CompletableFuture<Value> send(NodeConnection connection, ByteBuf frame) {
+    static CompletableFuture<Value> send(Consumer<Call> connection, ByteBuf frame) {
         CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
         CompletableFuture<Value> value = reply.thenApply(Ask::parse);
-        connection.send(new OwnCall(
+        connection.accept(new OwnCall(
                 frame, reply::complete, failure -> reply.completeExceptionally(new Failed(failure.error(), false))));
         return value;
     }

@@ -1,128 +1,127 @@
 package dev.clockwise.router.protocol;
 
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeProtocol;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.wire.resp.Value;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The version of the topology below which a node lets no router in, kept at the node under a reserved key: a router that
- * missed a change finds it when it connects, and sends nothing to that node until it has caught up. A node without a
- * fence lets all in.
+ * The version below which a server lets no router or mover in. It is kept under a reserved key as {@code VERSION RUN CHECK}.
  *
- * <p>A client's script can write the key too. A true fence is raised only after its version was published. So a fence is
- * false if it is above what the store has <em>after</em> the fence was read. Stateless.
+ * <p>The run id shows whether the server was restarted since, perhaps with an old fence. The check digits tell a true fence
+ * from what a client's script wrote. A true fence is never lowered. Any other value counts as no fence. Stateless.
  */
 public final class Fence {
 
-    /** The key under which a node keeps it: a number in decimal digits. No client may use it. */
+    /** The key under which a server keeps it. No client may use it. */
     public static final String KEY = "clockwise:fence";
 
-    private static final Pattern NUMBER = Pattern.compile("\\$[0-9]+\\r\\n([0-9]{1,18})\\r\\n");
-    private static final Pattern ABSENT = Pattern.compile("(\\$-1|_)\\r\\n");
+    /** The version of a value that is no true fence. */
+    public static final long NONE = -1;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
+    /** Begins the value while somebody is about to write a fence. */
+    static final String CLAIM = "claim ";
 
-    /** Stands for each value that is no number. */
-    private static final String NO_NUMBER = "no number";
+    private static final Pattern FORM = Pattern.compile("(([0-9]{1,19}) \\S+) (\\S+)");
 
-    private static final String COMPARE_AND_SET = """
-            local found = redis.pcall('GET', KEYS[1])
-            if type(found) ~= 'string' or #found > 18 or not found:match('^%d+$') then found = 'no number' end
-            if found ~= ARGV[1] then return 0 end
-            redis.call('SET', KEYS[1], ARGV[2])
-            return 1""";
+    /**
+     * Takes the new fence, and a claim or nothing. Returns the key's value after the call.
+     *
+     * <p>A lost fence may have been higher than the caller knows. So the caller first gets a claim, and then asks the store.
+     * If the claim is still there after that, nobody has raised the fence meanwhile.
+     */
+    private static final String RAISE = """
+            -- clockwise:fence
+            local function set(value) redis.call('SET', KEYS[1], value) return value end
+            local found = redis.pcall('GETRANGE', KEYS[1], 0, 99)
+            if type(found) ~= 'string' then found = '' end
+            local new, run = ARGV[1]:match('^(%d+) (%S+)')
+            local old, oldRun, check = found:match('^(%d+) (%S+) (%S+)$')
+            if old and check == redis.sha1hex(old .. ' ' .. oldRun):sub(1, 8) then
+              if #old > #new or (#old == #new and old > new) then return found end
+              if oldRun == run then return set(ARGV[1]) end
+            end
+            if #found > 90 or not found:match('^claim %d+%.%d+$') then
+              return set('claim ' .. table.concat(redis.call('TIME'), '.'))
+            end
+            return found == ARGV[2] and set(ARGV[1]) or found""";
+
+    private static final int MOST_CLAIMS = 3;
 
     private Fence() {}
 
-    /** Accepts or refuses a connection, by what the node answered to GET. */
-    static void obey(NodeProtocol.Greeting greeting, String reply) {
-        Matcher number = NUMBER.matcher(reply);
-        if (number.matches()) {
-            obeyNumber(greeting, number.group(1));
-        } else if (ABSENT.matcher(reply).matches()) {
-            greeting.accepted();
-        } else if (reply.startsWith("$") || reply.startsWith("-WRONGTYPE ") || reply.startsWith("-TOOLARGE ")) {
-            askStore(greeting, 0, stored -> correct(greeting, NO_NUMBER, stored));
-        } else if (reply.startsWith("-NOAUTH ")) {
-            greeting.refused(
-                    "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
-        } else {
-            greeting.refused("it does not tell its fence (GET " + KEY + " answered " + Failure.shown(reply) + ")");
+    /** The value of a true fence at the server with this run id. */
+    public static String text(long version, String runId) {
+        String facts = version + " " + runId;
+        return facts + " " + checkDigits(facts);
+    }
+
+    /** The version in a value of the key; {@link #NONE} if it is no true fence. */
+    public static long versionOf(String text) {
+        Matcher form = FORM.matcher(text);
+        if (!form.matches() || !form.group(3).equals(checkDigits(form.group(1)))) {
+            return NONE;
+        }
+        return Math.max(NONE, Long.parseUnsignedLong(form.group(2)));
+    }
+
+    private static String checkDigits(String facts) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(Ask.bytes(facts)), 0, 4);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Java offers no SHA-1", e);
         }
     }
 
-    private static void obeyNumber(NodeProtocol.Greeting greeting, String digits) {
-        long fence = Long.parseLong(digits);
-        if (fence <= greeting.topologyVersion()) {
-            greeting.accepted();
-            return;
+    /**
+     * Raises the fence to a version that is published. Call it in the connection's event loop. It asks the store only if the
+     * server has no true fence of its present run.
+     *
+     * @return the fence after the call, which is higher if somebody has published since
+     */
+    public static CompletableFuture<Long> raise(NodeConnection connection, long version) {
+        return connection.connectNow().thenCompose(greeted -> new Raising(
+                        words -> Ask.send(connection, words), connection::storedVersion, connection.runId())
+                .to(version));
+    }
+
+    /** What is needed to raise the fence of one server. */
+    record Raising(
+            Function<String[], CompletableFuture<Value>> server, Supplier<CompletableFuture<Long>> store, String runId) {
+
+        CompletableFuture<Long> to(long version) {
+            return to(version, "", MOST_CLAIMS);
         }
-        askStore(greeting, fence, stored -> {
-            if (fence > stored) {
-                correct(greeting, digits, stored);
-            } else {
-                decide(greeting, fence);
-            }
-        });
-    }
 
-    /** If the store cannot be asked, {@code fence} holds. */
-    private static void askStore(NodeProtocol.Greeting greeting, long fence, Consumer<Long> then) {
-        CompletableFuture<?> unused = greeting.storedVersion().whenComplete((stored, problem) -> {
-            if (problem == null) {
-                then.accept(stored);
-            } else {
-                decide(greeting, fence);
-            }
-        });
-    }
-
-    private static void correct(NodeProtocol.Greeting greeting, String found, long stored) {
-        greeting.send(RedisProtocol.step(
-                greeting,
-                reply -> {
-                    if (!reply.startsWith(":0")) {
-                        LOG.warn(
-                                "the fence at {} was {}, but the newest version is {}: it is ignored and {}; look for a script that writes {}",
-                                greeting.address(),
-                                found,
-                                stored,
-                                reply.startsWith(":1") ? "corrected" : "not corrected (" + Failure.shown(reply) + ")",
-                                KEY);
-                    }
-                    // A change may have been published meanwhile, and the false fence kept it from raising the true
-                    // one.
-                    askStore(
-                            greeting,
-                            found.equals(NO_NUMBER) ? stored : Math.max(stored, Long.parseLong(found)),
-                            now -> {
-                                if (now > stored) {
-                                    correct(greeting, Long.toString(stored), now);
-                                } else {
-                                    decide(greeting, stored);
-                                }
-                            });
-                },
-                "EVAL",
-                COMPARE_AND_SET,
-                "1",
-                KEY,
-                found,
-                Long.toString(stored)));
-    }
-
-    private static void decide(NodeProtocol.Greeting greeting, long fence) {
-        long version = greeting.topologyVersion();
-        if (fence <= version) {
-            greeting.accepted();
-        } else {
-            greeting.refused("it is fenced at version " + fence + ", and this router knows version " + version
-                    + " only: it waits until it has the newer topology");
+        private CompletableFuture<Long> to(long version, String claim, int claimsLeft) {
+            String[] words = {"EVAL", RAISE, "1", KEY, text(version, runId), claim};
+            return server.apply(words).thenApply(Fence::textOf).thenCompose(found -> {
+                long fence = versionOf(found);
+                if (fence >= version) {
+                    return CompletableFuture.completedFuture(fence);
+                }
+                if (claimsLeft == 0) {
+                    throw new IllegalStateException("the fence does not stay: look for a script that writes " + KEY);
+                }
+                return store.get().thenCompose(stored -> to(Math.max(version, stored), found, claimsLeft - 1));
+            });
         }
+    }
+
+    /** The command that reads it. A forged value may be huge, so only its beginning is read. */
+    static String[] reading() {
+        return new String[] {"GETRANGE", KEY, "0", "99"};
+    }
+
+    /** The text of a reply; empty if it has none. */
+    static String textOf(Value reply) {
+        return reply instanceof Value.Text text ? new String(text.bytes(), StandardCharsets.UTF_8) : "";
     }
 }

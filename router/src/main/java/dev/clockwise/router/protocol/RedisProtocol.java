@@ -1,5 +1,6 @@
 package dev.clockwise.router.protocol;
 
+import dev.clockwise.router.node.Greeting;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.ConnectionId;
 import dev.clockwise.router.node.Failure;
@@ -12,8 +13,6 @@ import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -31,6 +30,7 @@ public enum RedisProtocol implements NodeProtocol {
     CONTROL;
 
     private static final Pattern CLIENT_INFO = Pattern.compile("\\bid=([0-9]{1,18}) addr=(\\S+) ");
+    private static final Pattern RUN_ID = Pattern.compile("\\brun_id:(\\S{1,64})");
     private static final String BUSY = "-BUSY ";
 
     @Override
@@ -89,25 +89,35 @@ public enum RedisProtocol implements NodeProtocol {
     }
 
     @Override
-    public List<Call> greet(Greeting greeting) {
-        List<Call> calls = new ArrayList<>();
+    public void greet(Greeting greeting) {
         String password = greeting.address().password();
         if (password != null) {
             String user = Objects.requireNonNullElse(greeting.address().user(), "default");
-            calls.add(call(reply -> refuseIfError(greeting, reply), "AUTH", user, password));
+            greeting.send(call(reply -> refuseIfError(greeting, reply), "AUTH", user, password));
         }
         if (this == CONTROL) {
-            calls.add(call(reply -> greeting.accepted(), "PING"));
-            return calls;
+            greeting.send(call(reply -> greeting.accepted(), "PING"));
+            return;
         }
         if (this == RESP3) {
-            calls.add(call(reply -> refuseIfError(greeting, reply), "HELLO", "3"));
+            greeting.send(call(reply -> refuseIfError(greeting, reply), "HELLO", "3"));
         }
-        calls.add(step(greeting, reply -> {}, "CLIENT", "SETNAME", greeting.name()));
-        calls.add(step(greeting, reply -> identify(greeting, reply), "CLIENT", "INFO"));
+        greeting.send(step(greeting, reply -> {}, "CLIENT", "SETNAME", greeting.name()));
+        greeting.send(step(greeting, reply -> identify(greeting, reply), "CLIENT", "INFO"));
+        greeting.send(step(greeting, reply -> noteRun(greeting, reply), "INFO", "server"));
+        FenceCheck.obey(greeting);
+    }
 
-        calls.add(step(greeting, reply -> Fence.obey(greeting, reply), "GET", Fence.KEY));
-        return calls;
+    @Override
+    public CompletableFuture<?> keepFence(Greeting greeting) {
+        return FenceCheck.keep(greeting);
+    }
+
+    private static void noteRun(Greeting greeting, String reply) {
+        Matcher line = RUN_ID.matcher(reply);
+        if (line.find()) {
+            greeting.runsAs(line.group(1));
+        }
     }
 
     private static void refuseIfError(Greeting greeting, String reply) {
@@ -196,7 +206,7 @@ public enum RedisProtocol implements NodeProtocol {
     }
 
     /** A step that a busy node does not carry out. Then the greeting begins again later. */
-    static Call step(Greeting greeting, Consumer<String> then, String... words) {
+    private static Call step(Greeting greeting, Consumer<String> then, String... words) {
         return call(
                 reply -> {
                     if (reply.startsWith(BUSY)) {

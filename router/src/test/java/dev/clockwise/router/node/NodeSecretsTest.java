@@ -48,7 +48,8 @@ class NodeSecretsTest {
     void aNodeThatRepeatsThePasswordIsNotQuoted() {
         NodeAddress address = NodeAddress.of(Node.of("a").withAddress("redis://someone:s3cret@10.0.0.1"));
         List<String> why = new ArrayList<>();
-        List<Call> calls = RedisProtocol.RESP2.greet(new NodeProtocol.Greeting() {
+        List<Call> calls = new ArrayList<>();
+        RedisProtocol.RESP2.greet(new Greeting() {
             @Override
             public NodeAddress address() {
                 return address;
@@ -60,9 +61,30 @@ class NodeSecretsTest {
             }
 
             @Override
-            public long topologyVersion() {
-                return 1;
+            public Role role() {
+                return Role.ROUTER;
             }
+
+            @Override
+            public boolean hasRemoteStore() {
+                return false;
+            }
+
+            @Override
+            public boolean isNews(String warning) {
+                return true;
+            }
+
+            @Override
+            public String runId() {
+                return UNKNOWN_RUN;
+            }
+
+            @Override
+            public void runsAs(String runId) {}
+
+            @Override
+            public void fencedAt(long version) {}
 
             @Override
             public CompletableFuture<Long> storedVersion() {
@@ -70,7 +92,9 @@ class NodeSecretsTest {
             }
 
             @Override
-            public void send(Call call) {}
+            public void send(Call call) {
+                calls.add(call);
+            }
 
             @Override
             public void busy() {}

@@ -1,0 +1,85 @@
+package dev.clockwise.router.node;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the calls of a connection wait until the {@link DoubtfulConnections} of its node are dead. Used in one event loop. */
+final class KillWait {
+    private final NodeConnection connection;
+    private final Traffic traffic;
+    private final Killer killer;
+    private final NodeProtocol protocol;
+    private final DoubtfulConnections doubtful;
+
+    /** The channel that waits for a round of the killer. */
+    private @Nullable NodeLink waiting;
+
+    KillWait(NodeConnection connection, Traffic traffic, Dialer dialer) {
+        this.connection = connection;
+        this.traffic = traffic;
+        this.killer = dialer.killer();
+        this.protocol = connection.protocol();
+        this.doubtful = dialer.doubtful(traffic.errors().address());
+    }
+
+    boolean isWaiting() {
+        return waiting != null && !waiting.isOver();
+    }
+
+    boolean mustWait() {
+        return isWaiting() || (doubtful.holdUp(connection.id()) && protocol != protocol.control());
+    }
+
+    /** Sends the calls that wait, as soon as no late write of another connection can follow them. */
+    void serveWhenSafe(NodeLink link) {
+        if (!mustWait()) {
+            connection.serve(link);
+        } else if (!isWaiting()) {
+            waiting = link;
+            CompletableFuture<?> unused = killer.round(connection.node(), protocol, doubtful)
+                    .thenAccept(problem -> afterRound(link, problem));
+        }
+    }
+
+    /** A node at its maxclients takes no fresh connection. Then a shared connection sends the kills itself, one by one. */
+    private void afterRound(NodeLink link, @Nullable String problem) {
+        ConnectionId other = doubtful.first(2).stream()
+                .filter(id -> !id.equals(connection.id()))
+                .findFirst()
+                .orElse(null);
+        boolean refused =
+                problem != null && !problem.equals(NodeErrors.SILENT) && !problem.equals(NodeProtocol.RUNS_SCRIPT);
+        if (!refused || connection.isExclusive() || link.isOver()) {
+            afterKills(link, problem);
+        } else if (other == null) {
+            afterKills(link, null);
+        } else {
+            traffic.sendAhead(link, protocol.kill(other, dead -> {
+                if (dead) {
+                    doubtful.remove(other);
+                    afterRound(link, problem);
+                } else {
+                    afterKills(link, problem);
+                }
+            }));
+        }
+    }
+
+    private void afterKills(NodeLink link, @Nullable String problem) {
+        if (link.isOver()) {
+            return;
+        }
+        waiting = null;
+        if (problem == null || !mustWait()) {
+            serveWhenSafe(link);
+        } else if (connection.isExclusive() || traffic.calls().unanswered() == 0) {
+            link.lose(problem);
+        } else {
+            // The channel stays for the replies that are still to come.
+            Failure failure = traffic.errors().notSent(problem);
+            traffic.calls().takeWaiting(call -> true).forEach(call -> call.fail(failure));
+            connection.renameIfDue();
+            connection.resume();
+        }
+    }
+}

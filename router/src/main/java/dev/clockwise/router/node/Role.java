@@ -1,0 +1,11 @@
+package dev.clockwise.router.node;
+
+/** Who speaks over a connection. That decides what a fence means to it. */
+public enum Role {
+    /** Behind a fence it reads the document, and goes on under the newer version. */
+    ROUTER,
+    /** It acts only under its own version. Behind a fence it stops. */
+    MOVER,
+    /** It touches no key. So its name has no version, and it passes every fence. */
+    SUBSCRIBER
+}

@@ -1,0 +1,144 @@
+package dev.clockwise.router.protocol;
+
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Greeting;
+import dev.clockwise.router.node.Role;
+import dev.clockwise.wire.resp.Value;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the lowest version that a server lets in: by its {@link Fence}, or else by the store. Used in one event loop. */
+final class FenceCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
+
+    private final Greeting greeting;
+    private final String found;
+    private final long fence;
+
+    private FenceCheck(Greeting greeting, String found) {
+        this.greeting = greeting;
+        this.found = found;
+        this.fence = Fence.versionOf(found);
+    }
+
+    /** Reads the fence, and tells the greeting what follows from it. The name must have been sent before. */
+    static void obey(Greeting greeting) {
+        CompletableFuture<?> unused = read(greeting).whenComplete((check, problem) -> {
+            if (problem != null) {
+                refuse(greeting, Ask.Failed.of(problem));
+            } else if (greeting.role() == Role.SUBSCRIBER) {
+                greeting.accepted();
+            } else if (check.isOfThisRun()) {
+                greeting.fencedAt(check.fence);
+            } else {
+                check.askStore();
+            }
+        });
+    }
+
+    /** Writes the fence again if it was flushed or evicted, over a connection that serves. */
+    static CompletableFuture<?> keep(Greeting greeting) {
+        return read(greeting)
+                .thenCompose(check -> check.isOfThisRun()
+                        ? CompletableFuture.completedFuture(check.fence)
+                        : greeting.storedVersion().thenCompose(check::write));
+    }
+
+    private static CompletableFuture<FenceCheck> read(Greeting greeting) {
+        return ask(greeting, Fence.reading()).handle((reply, problem) -> {
+            if (problem != null && !Ask.Failed.of(problem).error().startsWith("WRONGTYPE ")) {
+                throw Ask.Failed.of(problem);
+            }
+            return new FenceCheck(greeting, problem == null ? Fence.textOf(reply) : "no string");
+        });
+    }
+
+    private static CompletableFuture<Value> ask(Greeting greeting, String[] words) {
+        return Ask.send(greeting::send, Ask.frame(words));
+    }
+
+    private static void refuse(Greeting greeting, Ask.Failed failed) {
+        if (!failed.wasAnswered()) {
+            return; // the connection tells why it was lost
+        }
+        if (failed.error().startsWith("BUSY ")) {
+            greeting.busy();
+        } else if (failed.error().startsWith("NOAUTH ")) {
+            greeting.refused(
+                    "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
+        } else {
+            greeting.refused("it does not tell its fence (GETRANGE " + Fence.KEY + " answered -"
+                    + Failure.shown(failed.error()) + ")");
+        }
+    }
+
+    /** Only such a fence is surely the highest that the server ever had. */
+    private boolean isOfThisRun() {
+        return fence != Fence.NONE && !hidesRun() && found.equals(Fence.text(fence, greeting.runId()));
+    }
+
+    private boolean hidesRun() {
+        return greeting.runId().equals(Greeting.UNKNOWN_RUN);
+    }
+
+    private boolean isForged() {
+        return fence == Fence.NONE && !found.isEmpty() && !found.startsWith(Fence.CLAIM);
+    }
+
+    /** No fence was ever above the version that the store has now. */
+    private void askStore() {
+        CompletableFuture<?> unused = greeting.storedVersion()
+                .thenCompose(this::write)
+                .whenComplete((stored, problem) -> {
+                    if (problem == null) {
+                        greeting.fencedAt(Math.max(fence, stored));
+                    } else {
+                        withoutStore();
+                    }
+                });
+    }
+
+    /** A remote store may be away for this router alone, while a mover reaches it. A file is away for all. */
+    private void withoutStore() {
+        if (greeting.role() == Role.MOVER || (greeting.hasRemoteStore() && !(hidesRun() && fence != Fence.NONE))) {
+            greeting.refused("it has lost its fence, and the store of the topology cannot be read:"
+                    + " new connections wait for the store, because keys may have moved");
+        } else {
+            CompletableFuture<?> unused = write(0).thenRun(() -> greeting.fencedAt(fence));
+        }
+    }
+
+    /** A router writes the fence for the time when its store is away, or to correct it. Gives {@code stored}, and never fails. */
+    private CompletableFuture<Long> write(long stored) {
+        boolean needed = greeting.hasRemoteStore() ? fence == Fence.NONE || !hidesRun() : isForged();
+        if (!needed || greeting.role() != Role.ROUTER) {
+            return CompletableFuture.completedFuture(stored);
+        }
+        if (isForged() && greeting.isNews(found)) {
+            LOG.warn(
+                    "the fence at {} is false ({}): it is ignored and replaced; look for a script that writes {}",
+                    greeting.address(),
+                    Failure.shown(found),
+                    Fence.KEY);
+        }
+        return new Fence.Raising(words -> ask(greeting, words), greeting::storedVersion, greeting.runId())
+                .to(stored)
+                .handle((raised, problem) -> {
+                    if (problem != null && problem.getCause() instanceof Ask.Failed failed) {
+                        warnUnwritten(failed);
+                    }
+                    return stored;
+                });
+    }
+
+    private void warnUnwritten(Ask.Failed failed) {
+        if (failed.wasAnswered() && greeting.isNews(failed.error())) {
+            LOG.warn(
+                    "the fence at {} cannot be written ({}), so each new connection asks the store: allow +eval +time +set on {}",
+                    greeting.address(),
+                    Failure.shown(failed.error()),
+                    Fence.KEY);
+        }
+    }
+}
