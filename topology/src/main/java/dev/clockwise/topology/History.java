@@ -37,7 +37,9 @@ final class History {
     static final int MOST_ENTRIES = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
-    private static final int FEWEST_ENTRIES = 8;
+    /** A move takes three or four. */
+    private static final int FEWEST_ENTRIES = 16;
+
     private static final int MOST_BYTES = 16 << 20;
     /** etcd takes 128 steps in one transaction. */
     private static final int MOST_DROPPED = 32;
@@ -45,6 +47,12 @@ final class History {
     private static final int LONGEST_LINE = 1000;
 
     private final Store store;
+
+    /** What this has published last. Publishes come one at a time. */
+    private @Nullable Revision own;
+
+    /** Found once, because it may ask DNS. */
+    private @Nullable String author;
 
     History(Store store) {
         this.store = store;
@@ -71,6 +79,11 @@ final class History {
         return List.copyOf(entries);
     }
 
+    /** Whether this has published that step of a move. Clients may wait for the next step, so it only writes. */
+    boolean isOwnMove(@Nullable Revision before) {
+        return before != null && before.state() != Revision.State.PLAIN && before.equals(own);
+    }
+
     /**
      * Replaces the document and records that. A document that was written by hand is recorded before it goes.
      *
@@ -85,13 +98,17 @@ final class History {
             throw new IllegalArgumentException("the proposed topology cannot be written as " + format
                     + " so that it reads the same: this is a fault in Clockwise; nothing was changed");
         }
+        author = author == null ? who() : author;
         byte[] entry =
-                pack(new HistoryEntry(Optional.of(Instant.now()), who(), withoutSecrets(command), next), document);
+                pack(new HistoryEntry(Optional.of(Instant.now()), author, withoutSecrets(command), next), document);
         Map<Long, byte[]> added = new HashMap<>(Map.of(next.version(), entry));
-        if (expected != null && before != null && entryOf(before).isEmpty()) {
+        if (expected != null && before != null && !before.equals(own) && entryOf(before).isEmpty()) {
             added.put(before.version(), pack(byHand(before), expected.bytes()));
         }
-        return store.replace(expected, document, added, surplus(added.keySet(), next.version(), entry.length));
+        Set<Long> dropped = isOwnMove(before) ? Set.of() : surplus(added.keySet(), next.version(), entry.length);
+        boolean replaced = store.replace(expected, document, added, dropped);
+        own = replaced ? next : null;
+        return replaced;
     }
 
     /** The entries to drop: first those that a restored file has left ahead of itself, then the oldest. */

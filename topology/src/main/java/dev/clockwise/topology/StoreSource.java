@@ -1,5 +1,7 @@
 package dev.clockwise.topology;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
@@ -39,6 +41,9 @@ public final class StoreSource implements TopologySource {
     private static final Logger LOG = LoggerFactory.getLogger(StoreSource.class);
     private static final Duration RETRY = Duration.ofMillis(500);
 
+    /** Longer than a usual hold. */
+    private static final Duration AFTER_HOLD = Duration.ofMillis(250);
+
     private final Store store;
     private final History history;
     private final @Nullable LocalCopy copy;
@@ -63,6 +68,9 @@ public final class StoreSource implements TopologySource {
 
     private @Nullable CompletionStage<Revision> nextRead;
 
+    /** Writes the local copy that was put off; null if none was. */
+    private final AtomicReference<@Nullable Runnable> dueCopy = new AtomicReference<>();
+
     private record Found(Store.Content content, Revision revision) {}
 
     private StoreSource(Builder builder, @Nullable LocalCopy copy, Revision first, @Nullable Found found) {
@@ -73,6 +81,7 @@ public final class StoreSource implements TopologySource {
         this.scheduler = builder.scheduler == null ? ownThread : builder.scheduler;
         this.feed = new TopologyFeed(store.name(), first);
         this.last = found;
+        store.hurry(first.state() != Revision.State.PLAIN);
     }
 
     /** Describes a source of that store. The source closes the store, also if it cannot be opened. */
@@ -208,10 +217,25 @@ public final class StoreSource implements TopologySource {
     }
 
     private final class News implements Store.Watcher {
+        private final AtomicReference<Store.@Nullable Content> news = new AtomicReference<>();
+
         @Override
         public void onChange() {
             blind = null;
             refreshAfter(Duration.ZERO, readIsDue);
+        }
+
+        @Override
+        public void onWritten(Store.Content written) {
+            blind = null;
+            if (news.getAndSet(written) == null) {
+                scheduler.after(Duration.ZERO, () -> {
+                    if (!takeNews(Objects.requireNonNull(news.getAndSet(null)))) {
+                        refreshAfter(Duration.ZERO, readIsDue);
+                    }
+                    feed.tell();
+                });
+            }
         }
 
         @Override
@@ -261,12 +285,7 @@ public final class StoreSource implements TopologySource {
                                 store,
                                 "publish it again with a version above "
                                         + current().version()));
-                Revision revision = last != null && Arrays.equals(last.content().bytes(), content.bytes())
-                        ? last.revision()
-                        : parse(store, content, current().topology().nodes().size(), check);
-                adopt(revision, content::bytes);
-                last = new Found(content, revision);
-                return last;
+                return take(content);
             } catch (DocumentException e) {
                 if (!closed) {
                     feed.fail(e);
@@ -279,13 +298,52 @@ public final class StoreSource implements TopologySource {
         }
     }
 
-    /** The copy is written first, so that a restart never goes back behind what was served. */
-    private void adopt(Revision revision, Supplier<byte[]> document) {
-        if (!closed) {
-            if (copy != null && revision.version() > current().version()) {
-                copy.keep(revision.version(), document.get());
+    private Found take(Store.Content content) {
+        Revision revision = last != null && Arrays.equals(last.content().bytes(), content.bytes())
+                ? last.revision()
+                : parse(store, content, current().topology().nodes().size(), check);
+        adopt(revision, content::bytes);
+        last = new Found(content, revision);
+        return last;
+    }
+
+    /** Adopts what a watch has brought. If that is refused, it may only be late: a read must decide. */
+    private boolean takeNews(Store.Content written) {
+        synchronized (turn) {
+            try {
+                take(written);
+                return true;
+            } catch (DocumentException e) {
+                return false;
             }
-            feed.adopt(revision, blind);
+        }
+    }
+
+    /**
+     * The copy is written first, so that a restart never goes back behind what was served. But clients do not wait for the
+     * disk during a hold. There the fences stop a router that has gone back.
+     */
+    private void adopt(Revision revision, Supplier<byte[]> document) {
+        if (closed) {
+            return;
+        }
+        LocalCopy local = copy;
+        if (local != null && revision.version() > current().version()) {
+            dueCopy.set(() -> local.keep(revision.version(), document.get()));
+            if (revision.state() == Revision.State.HOLDING || current().state() == Revision.State.HOLDING) {
+                scheduler.after(AFTER_HOLD, this::writeCopy);
+            } else {
+                writeCopy();
+            }
+        }
+        feed.adopt(revision, blind);
+        store.hurry(revision.state() != Revision.State.PLAIN);
+    }
+
+    private void writeCopy() {
+        Runnable due = dueCopy.getAndSet(null);
+        if (due != null) {
+            due.run();
         }
     }
 
@@ -358,7 +416,10 @@ public final class StoreSource implements TopologySource {
     private Revision publish(long expectedVersion, Revision next, String command) {
         synchronized (turn) {
             while (true) {
-                Found found = take();
+                // The store compares anyway. If that fails, the move is no longer this source's own.
+                Found found = last != null && last.revision().version() == expectedVersion && history.isOwnMove(last.revision())
+                        ? last
+                        : take();
                 Revision before = found.revision();
                 if (before.version() != expectedVersion) {
                     throw new VersionConflictException(
@@ -425,6 +486,7 @@ public final class StoreSource implements TopologySource {
         closed = true;
         feed.close();
         failWaiting();
+        writeCopy();
         ownThread.close();
         store.close();
     }

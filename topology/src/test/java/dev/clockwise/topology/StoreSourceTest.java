@@ -1,5 +1,6 @@
 package dev.clockwise.topology;
 
+import java.time.Instant;
 import static dev.clockwise.topology.TopologySourceContract.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,6 +44,7 @@ class StoreSourceTest {
         private Optional<Content> content = Optional.empty();
         private boolean away;
         private int reads;
+        private int readsAtWrite;
 
         @Override
         public String name() {
@@ -61,6 +63,10 @@ class StoreSourceTest {
         @Override
         public boolean replace(
                 @Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) {
+            if (expected != null && !content.equals(Optional.of(expected))) {
+                return false;
+            }
+            readsAtWrite = reads;
             content = Optional.of(new Content(document, document));
             entries.keySet().removeAll(dropped);
             entries.putAll(added);
@@ -70,11 +76,13 @@ class StoreSourceTest {
 
         @Override
         public List<Long> versions() {
+            reads++;
             return List.copyOf(entries.keySet());
         }
 
         @Override
         public Optional<byte[]> entry(long version) {
+            reads++;
             return Optional.ofNullable(entries.get(version));
         }
 
@@ -195,6 +203,73 @@ class StoreSourceTest {
         CompletionStage<Revision> later = source.readNewest();
         scheduler.run();
         assertThat(later).isCompletedWithValue(at(8));
+    }
+
+    private static final Revision COPYING = at(7).thenCopying(at(8).topology());
+    private static final Revision HOLDING = COPYING.thenHolding(Instant.EPOCH);
+
+    @Test
+    void theNextStepOfAMoveOnlyWritesAndStillSeesAConflict() {
+        put(at(7));
+        StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
+        source.propose(7, COPYING, "move");
+        scheduler.run();
+        int before = store.reads;
+        source.propose(8, HOLDING, "move");
+        scheduler.run();
+        assertThat(store.readsAtWrite).isEqualTo(before);
+        store.watchers.clear();
+        put(at(10));
+        CompletionStage<Throwable> problem = source.propose(9, at(11), "move").handle((done, thrown) -> thrown);
+        scheduler.run();
+        assertThat(problem.toCompletableFuture().join()).hasCauseInstanceOf(VersionConflictException.class);
+    }
+
+    @Test
+    void aHoldDoesNotWaitForTheLocalCopy() {
+        put(COPYING);
+        RecordingListener listener = start();
+        put(HOLDING);
+        put(at(10));
+        assertThat(listener.versions()).containsExactly(8L, 9L, 10L);
+        assertThat(new LocalCopy(folder, "memory").read()).contains(COPYING);
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(new LocalCopy(folder, "memory").read()).contains(at(10));
+    }
+
+    @Test
+    void aDocumentFromTheWatchNeedsNoReadAndALateOneIsNoProblem() {
+        put(at(7));
+        Store.Content late = store.content.orElseThrow();
+        RecordingListener listener = start();
+        Store.Watcher watcher = store.watchers.remove(0);
+        put(at(8));
+        int before = store.reads;
+        watcher.onWritten(store.content.orElseThrow());
+        scheduler.run();
+        assertThat(store.reads).isEqualTo(before);
+        watcher.onWritten(late);
+        scheduler.run();
+        assertThat(listener.versions()).containsExactly(7L, 8L);
+        assertThat(listener.problems()).isEmpty();
+    }
+
+    @Test
+    void aFileIsPolledEveryTenMillisecondsWhileAMoveRuns() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("topology.yaml"), TopologyDocument.write(COPYING, DocumentFormat.YAML));
+        try (StoreSource mover = TopologySource.open(file);
+                StoreSource router = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler))
+                        .scheduler(scheduler)
+                        .open()) {
+            for (Revision next : List.of(HOLDING, at(10))) {
+                mover.propose(next.version() - 1, next, "move").toCompletableFuture().join();
+                scheduler.advance(Duration.ofMillis(10));
+                assertThat(router.current()).isEqualTo(next);
+            }
+            scheduler.advance(Duration.ofSeconds(1));
+            assertThat(scheduler.waiting()).as("only the usual look is left").isOne();
+        }
     }
 
     /** An interrupt shows that the read waits, without measuring a time. */

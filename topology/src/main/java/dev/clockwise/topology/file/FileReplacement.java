@@ -38,6 +38,7 @@ final class FileReplacement {
         Path temporary = Files.createTempFile(directory, prefix(target), SUFFIX);
         try {
             write(temporary, content);
+            FileStamp.markWhole(temporary);
             FileRights.copy(model, temporary);
             FileStamp stamp = FileStamp.of(temporary);
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);

@@ -1,5 +1,6 @@
 package dev.clockwise.topology.file;
 
+import java.time.Instant;
 import dev.clockwise.topology.document.DocumentFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,24 @@ record FileStamp(
         @Nullable String problem) {
 
     private static final String NO_FILE = "a pipe or a device";
+
+    /** The last six digits of the nanoseconds in the time of a whole file. Any write into the file ends this mark. */
+    private static final int WHOLE = 314_159;
+
+    /** Tells readers that they need not wait for more bytes. A file system with coarse times loses the mark. */
+    static void markWhole(Path file) {
+        try {
+            Files.setLastModifiedTime(
+                    file, FileTime.from(Instant.ofEpochMilli(System.currentTimeMillis()).plusNanos(WHOLE)));
+        } catch (IOException e) {
+            // Readers then wait until the file is at rest.
+        }
+    }
+
+    /** Whether Clockwise wrote the file in one step, and nobody has written into it since. */
+    boolean isWhole() {
+        return modified != null && modified.toInstant().getNano() % 1_000_000 == WHOLE;
+    }
 
     static FileStamp of(Path file) {
         try {

@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
  * relied on. Safe for any thread.
  *
  * <p>The file may be edited by hand, replaced, or mounted. A change is told when two looks in a row found the file at
- * rest. A write replaces the file in one step; its rights stay, and a symbolic link stays one. A new file belongs to its
+ * rest, or at the first look if Clockwise wrote it. A write replaces the file in one step; its rights stay, and a symbolic link stays one. A new file belongs to its
  * owner alone. Writers leave {@code .NAME.lock} and the folder {@code .NAME.history} beside it.
  */
 public final class FileStore implements Store {
 
     private static final Duration INTERVAL = Duration.ofMillis(200);
+    private static final Duration HURRIED = Duration.ofMillis(10);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -46,6 +47,10 @@ public final class FileStore implements Store {
     private volatile @Nullable FileStamp seen;
     /** The file as it was when it was last known to be at rest. */
     private volatile @Nullable FileStamp rested;
+
+    private volatile @Nullable Watcher watching;
+    private boolean hurried;
+    private boolean glancing;
 
     /** A file that is looked at five times a second while it is watched. */
     public FileStore(Path file) {
@@ -89,7 +94,7 @@ public final class FileStore implements Store {
                 throw new StoreException(
                         name(), "must be a file to be watched (was a pipe or a device): put a file in its place");
             }
-            if (earlier != null && !stamp.equals(rested)) {
+            if (earlier != null && !stamp.equals(rested) && !stamp.isWhole()) {
                 pause(interval.compareTo(INTERVAL) < 0 ? interval : INTERVAL); // somebody may be writing into it
             }
             byte[] bytes = bytes(file);
@@ -111,6 +116,7 @@ public final class FileStore implements Store {
 
     @Override
     public void watch(Watcher watcher) {
+        watching = watcher;
         seen = FileStamp.of(file);
         scheduler.after(interval, () -> look(watcher, null));
     }
@@ -120,11 +126,36 @@ public final class FileStore implements Store {
             return;
         }
         FileStamp stamp = FileStamp.of(file);
-        boolean atRest = stamp.equals(seen);
+        boolean atRest = stamp.equals(seen) || stamp.isWhole();
         seen = stamp;
         scheduler.after(interval, () -> look(watcher, atRest ? stamp : null));
         if (atRest && !stamp.equals(told)) {
             rested = stamp;
+            watcher.onChange();
+        }
+    }
+
+    @Override
+    public synchronized void hurry(boolean wanted) {
+        hurried = wanted;
+        if (!glancing) {
+            glanceLater(null);
+        }
+    }
+
+    private synchronized void glanceLater(@Nullable FileStamp before) {
+        glancing = hurried && closing.getCount() > 0;
+        if (glancing) {
+            scheduler.after(HURRIED, () -> glance(before));
+        }
+    }
+
+    /** A quick look between the usual ones. A file that is written by hand still gets its full time to come to rest. */
+    private void glance(@Nullable FileStamp before) {
+        FileStamp stamp = FileStamp.of(file);
+        Watcher watcher = watching;
+        glanceLater(stamp);
+        if (watcher != null && stamp.isWhole() && !stamp.equals(before)) {
             watcher.onChange();
         }
     }

@@ -38,7 +38,10 @@ public final class EtcdStore extends EnsembleStore {
 
     @Override
     Optional<Content> tryRead(String path) throws IOException, InterruptedException {
-        EtcdAnswer answer = gateway.call("kv/range", "{" + key(path) + "}");
+        return content(gateway.call("kv/range", "{" + key(path) + "}"));
+    }
+
+    private static Optional<Content> content(EtcdAnswer answer) {
         long stamp = answer.number("mod_revision");
         return stamp == 0
                 ? Optional.empty()
@@ -131,7 +134,12 @@ public final class EtcdStore extends EnsembleStore {
         public void onNext(String line) {
             EtcdAnswer answer = EtcdAnswer.parse(line);
             heard = answer.text("canceled").equals("true") ? NOT_RUNNING : answer.number("revision");
-            watcher.onChange();
+            boolean oneWrite = answer.all("mod_revision").size() == 1 && answer.all("value").size() == 1;
+            if (oneWrite) {
+                content(answer).ifPresent(watcher::onWritten);
+            } else {
+                watcher.onChange();
+            }
         }
 
         @Override

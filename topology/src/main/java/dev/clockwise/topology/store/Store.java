@@ -22,7 +22,7 @@ public interface Store extends AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // documents are large, and nobody changes or compares them
     record Content(byte[] bytes, Object stamp) {}
 
-    /** Hears of a store. Both methods return at once, so any thread may call them. */
+    /** Hears of a store. All methods return at once, so any thread may call them. */
     interface Watcher {
 
         /**
@@ -30,6 +30,11 @@ public interface Store extends AutoCloseable {
          * was away. A call too many does no harm.
          */
         void onChange();
+
+        /** The same, from a store whose watch brings the document along. It may be replaced already. */
+        default void onWritten(Content written) {
+            onChange();
+        }
 
         /** Changes cannot be seen now. The store tries again by itself. */
         void onAway(StoreException problem);
@@ -60,6 +65,9 @@ public interface Store extends AutoCloseable {
 
     /** Tells the watcher of changes until this store is closed. Called at most once. Does not wait or throw. */
     void watch(Watcher watcher);
+
+    /** Says whether clients may soon wait for the next change. A store that polls then does it more often. */
+    default void hurry(boolean wanted) {}
 
     /** Ends the watch and the connections. Does nothing the second time. */
     @Override

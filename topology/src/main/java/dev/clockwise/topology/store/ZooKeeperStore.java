@@ -1,5 +1,8 @@
 package dev.clockwise.topology.store;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -192,12 +195,18 @@ public final class ZooKeeperStore extends EnsembleStore {
         });
     }
 
-    /** Makes a call after the member has caught up with its leader. */
+    /** Makes a call after the member has caught up with its leader. A session keeps its order, so both leave at once. */
     private <T> T afterSync(Call<T> call) throws IOException, InterruptedException {
         ZooKeeper session = session();
         try {
-            session.sync(address.path());
-            return call.on(session);
+            BlockingQueue<Integer> synced = new ArrayBlockingQueue<>(1);
+            session.sync(address.path(), (code, path, context) -> synced.add(code), null);
+            T result = call.on(session);
+            Integer code = synced.poll(SESSION_MILLIS, TimeUnit.MILLISECONDS);
+            if (code == null || code != KeeperException.Code.OK.intValue()) {
+                throw new IOException("no connection");
+            }
+            return result;
         } catch (KeeperException e) {
             switch (e.code()) {
                 case CONNECTIONLOSS, SESSIONEXPIRED, SESSIONMOVED, OPERATIONTIMEOUT, REQUESTTIMEOUT, THROTTLEDOP ->
