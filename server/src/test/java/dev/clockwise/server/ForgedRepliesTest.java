@@ -83,10 +83,20 @@ class ForgedRepliesTest extends OnTwoServers {
         assertThat(first.ask("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
         closedLater(new Talk(firstPort)).send("EVAL", "while true do end", "0");
         eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
-        pipeline(client, "EVAL return(7) 1 k", "GET k");
-        assertThat(List.of(reply(client), reply(client)))
+        pipeline(client, "EVAL return(7) 1 k", "GET k", "INCR n");
+        assertThat(List.of(reply(client), reply(client), reply(client)))
                 .allSatisfy(reply -> assertThat(reply).startsWith("-BUSY"));
         assertThat(client.ask("SCRIPT KILL")).isEqualTo(OK);
         eventually(() -> assertThat(client.ask("GET k")).isEqualTo(VALUE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+ping", "-ping"})
+    void aLongForgedErrorKeepsTheSharedConnection(String right) throws Exception {
+        Talk client = start();
+        assertThat(first.ask("ACL SETUSER default " + right)).isEqualTo(OK);
+        pipeline(client, "EVAL " + faulty("-".repeat(300_000)) + " 1 k", "INCR n");
+        assertThat(reply(client)).startsWith("-");
+        assertThat(reply(client)).isEqualTo(":1\r\n");
     }
 }

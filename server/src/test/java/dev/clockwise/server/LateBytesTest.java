@@ -180,4 +180,20 @@ class LateBytesTest {
             lateBytesChangeNothing();
         }
     }
+
+    @Test
+    void theCommandOfAClientThatLeftDuringAnOutageTakesNoLaterJob() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
+            socket.setSoLinger(true, 0);
+            try (Talk blocked = new Talk(socket)) {
+                blocked.send("BLPOP", "q", "0");
+                await().until(() -> direct.ask("CLIENT LIST").contains("cmd=blpop"));
+                network.afflictPresent(Fault.DEAF);
+            }
+            await().until(() -> !direct.ask("CLIENT LIST").contains("cmd=blpop"));
+            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+        }
+    }
 }

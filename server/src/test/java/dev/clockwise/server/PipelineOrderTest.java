@@ -130,4 +130,20 @@ class PipelineOrderTest {
             assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
         }
     }
+
+    @Test
+    void aBlockedClientIsSeenToLeaveBehindALongPipeline() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
+                Talk direct = server.connect()) {
+            try (Talk worker = fleet.talk()) {
+                worker.send("BLPOP", "q", "0");
+                await().until(() -> direct.ask("INFO clients").contains("\nblocked_clients:1"));
+                worker.send(lines("PING;".repeat(100_000)));
+            }
+            await().until(() -> direct.ask("INFO clients").contains("\nblocked_clients:0"));
+            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+        }
+    }
 }

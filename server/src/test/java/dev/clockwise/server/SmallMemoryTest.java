@@ -1,5 +1,7 @@
 package dev.clockwise.server;
 
+import java.net.InetAddress;
+import java.net.Socket;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -259,5 +261,116 @@ class SmallMemoryTest {
                 .startsWith(":");
         client.ask("HELLO 3"); // this needs a new connection, which reads the fence
         await().untilAsserted(() -> assertThat(client.ask("SET " + key + " v")).isEqualTo(OK));
+    }
+
+    private List<Talk> subscribers(int count, String command) throws IOException {
+        List<Talk> all = new ArrayList<>();
+        while (all.size() < count) {
+            Talk client = client();
+            assertThat(client.ask(command)).endsWith(":1\r\n");
+            all.add(client);
+        }
+        return all;
+    }
+
+    private static void publish(Talk client, String channel, int bytes) throws IOException {
+        assertThat(client.ask("PUBLISH " + channel + " " + "v".repeat(bytes))).startsWith(":");
+    }
+
+    @Test
+    void aMessageThatIsTooLargeClosesOnlyItsSubscribers() throws IOException {
+        String channel = "{" + keyOf("a") + "}";
+        List<Talk> others = subscribers(8, "SUBSCRIBE " + channel + "other");
+        List<Talk> missing = subscribers(1, "SUBSCRIBE " + channel);
+        missing.addAll(subscribers(1, "PSUBSCRIBE {*}"));
+        try (Talk direct = a.connect()) {
+            direct.send("CONFIG", "SET", "client-output-buffer-limit", "pubsub 0 0 0");
+            assertThat(read(direct)).isEqualTo(OK);
+            publish(direct, channel, 33 * MIB);
+            publish(direct, channel + "other", 3);
+        }
+        for (Talk client : others) {
+            assertThat(read(client)).endsWith("\nvvv\r\n");
+        }
+        for (Talk client : missing) {
+            assertThat(client.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void aMessageCountsOnceForAllSubscribersOfAThread() throws IOException {
+        List<Talk> all = subscribers(40, "SUBSCRIBE news");
+        publish(client(), "news", 5 * MIB);
+        for (Talk client : all) {
+            assertThat(client.read().length).isGreaterThan(5 * MIB);
+        }
+    }
+
+    @Test
+    void messagesThatNobodyReads() throws IOException {
+        subscribers(16, "SUBSCRIBE news");
+        Talk reader = subscribers(1, "SUBSCRIBE news").get(0);
+        Talk publisher = client();
+        for (int i = 0; i < 160; i++) {
+            publish(publisher, "news", MIB / 4);
+            assertThat(reader.read().length).isGreaterThan(MIB / 4);
+        }
+    }
+
+    @Test
+    void aPipelineOfLargeReadsWaitsForItsClient() throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
+        try (Talk client = new Talk(socket);
+                Talk direct = a.connect()) {
+            writeAndRead(client, keyOf("a"), MIB);
+            writeAndRead(client, keyOf("b"), MIB + 1);
+            for (int i = 0; i < 200; i++) {
+                client.ask("PING"); // after small replies, the router sends many commands at once
+            }
+            String reads = "GET <a>\r\nGET <b>\r\nMGET <a> <b>\r\n"
+                    .replace("<a>", keyOf("a"))
+                    .replace("<b>", keyOf("b"));
+            client.send((reads.repeat(40) + "RESET\r\n").getBytes(ISO_8859_1));
+            socket.shutdownOutput();
+            // The node has sent all that it was asked for, and the client has read nothing.
+            await().until(() -> OnTwoServers.count(direct, "cmdstat_mget") > 0
+                    && !direct.ask("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
+            for (int i = 0; i < 40; i++) {
+                assertThat(read(client)).startsWith("$" + MIB);
+                assertThat(read(client)).startsWith("$" + (MIB + 1));
+                assertThat(client.read().length).isGreaterThan(2 * MIB);
+            }
+            assertThat(read(client)).isEqualTo("+RESET\r\n");
+            assertThat(client.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void whatOtherCommandsWriteCanBeRead() throws IOException {
+        Talk client = client();
+        int parts = 30; // some collectors keep a part of -Xmx for themselves
+        String value = "v".repeat(MIB + 30_000);
+        List<String> keys = IntStream.range(0, parts)
+                .mapToObj(i -> i + "{" + keyOf(i < 12 ? "a" : "b") + "}")
+                .toList();
+        for (List<String> pair : List.of(
+                List.of("MSET " + String.join(" " + value + " ", keys) + " " + value, "MGET " + String.join(" ", keys)),
+                List.of("RPUSH list" + (" " + value).repeat(parts), "LRANGE list 0 -1"),
+                List.of("RPUSH queue " + value.repeat(parts), "BLPOP queue 0"))) {
+            assertThat(client.ask(pair.get(0))).doesNotStartWith("-");
+            byte[] reply = client.ask(Talk.words(pair.get(1)));
+            assertThat(reply.length).as(pair.get(1)).isGreaterThan(parts * value.length());
+        }
+    }
+
+    @Test
+    void theLargestReplyIsJoinedHoweverItIsSpread() throws IOException {
+        Talk client = client();
+        writeAndRead(client, keyOf("a"), 32_000);
+        writeAndRead(client, keyOf("b"), 32_000);
+        for (int atA = 50; atA <= 500; atA += 50) {
+            String keys = (" " + keyOf("a")).repeat(atA) + (" " + keyOf("b")).repeat(1000 - atA);
+            assertThat(client.ask(Talk.words("MGET" + keys)).length).isGreaterThan(32_000_000);
+        }
     }
 }

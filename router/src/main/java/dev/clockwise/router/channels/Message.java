@@ -1,5 +1,6 @@
 package dev.clockwise.router.channels;
 
+import dev.clockwise.router.protocol.RedisProtocol;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,19 @@ record Message(String word, String name) {
 
     /** Whether it tells that something is listened to, or no longer. */
     boolean isAnswer() {
-        return word.endsWith("subscribe");
+        return (isDropped() ? name.split("\r\n", 4)[2] : word).endsWith("subscribe");
+    }
+
+    /** Whether it stands for a message that found no room. Then its name is the beginning of that message. */
+    boolean isDropped() {
+        return word.equals(RedisProtocol.DROPPED);
+    }
+
+    /** Whether the dropped message was of this topic, as far as its beginning tells. */
+    boolean wasOf(Topic topic) {
+        String[] lines = name.split("\r\n", 5);
+        return lines[2].equals(topic.kind().message())
+                && lines[3].equals("$" + topic.name().length())
+                && (lines[4].startsWith(topic.name()) || topic.name().startsWith(lines[4]));
     }
 }

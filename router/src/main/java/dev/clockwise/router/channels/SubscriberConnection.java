@@ -74,7 +74,9 @@ final class SubscriberConnection implements PushListener {
             return true;
         }
         try {
-            if (message != null) {
+            if (message != null && message.isDropped()) {
+                hub.missed(connection.node(), topics.stream().filter(message::wasOf).toList());
+            } else if (message != null) {
                 hub.received(this, message, bytes);
             }
         } finally {

@@ -6,7 +6,6 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.route.Planner;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
@@ -40,6 +39,7 @@ public final class SubscriptionHub implements TableWatcher {
     private static final long LEAVE_AFTER_SECONDS = 10;
 
     private final FleetLoop loop;
+    private final FanOut fanOut;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
     private final Map<Endpoint, SubscriberConnection> feeds = new HashMap<>();
 
@@ -49,6 +49,7 @@ public final class SubscriptionHub implements TableWatcher {
     /** The hub of one event loop. */
     public SubscriptionHub(FleetLoop loop) {
         this.loop = loop;
+        this.fanOut = new FanOut(loop);
         for (Topic.Kind kind : Topic.Kind.values()) {
             topics.put(kind, new HashMap<>());
         }
@@ -164,35 +165,20 @@ public final class SubscriptionHub implements TableWatcher {
             if (kind.message().equals(message.word())) {
                 Topic topic = of(kind).get(message.name());
                 if (topic != null) {
-                    deliver(topic.listeners(), bytes);
+                    fanOut.deliver(topic.listeners(), bytes);
                 }
                 return;
             }
         }
     }
 
-    /**
-     * Copies the message once for each version of RESP: a listener who does not read it so keeps nothing else of what
-     * came with it.
-     */
-    private static void deliver(Subscriptions[] listeners, ByteBuf bytes) {
-        ByteBuf[] copies = new ByteBuf[2];
-        try {
-            for (Subscriptions listener : listeners) {
-                boolean three = listener.protocol() == RedisProtocol.RESP3;
-                int index = three ? 1 : 0;
-                if (copies[index] == null) {
-                    copies[index] = bytes.copy().setByte(0, three ? '>' : '*');
-                }
-                listener.deliver(copies[index].retainedDuplicate());
-            }
-        } finally {
-            for (ByteBuf copy : copies) {
-                if (copy != null) {
-                    copy.release();
-                }
-            }
-        }
+    /** A message of these topics was dropped. Their listeners are closed, because nothing else tells them. */
+    void missed(Node node, List<Topic> missed) {
+        LOG.warn(
+                "the router has no room for a message of node {} (one may have {} bytes): its subscribers are closed; publish less, or raise -Xmx",
+                node.quotedId(),
+                loop.memory().largestReply());
+        missed.forEach(topic -> List.of(topic.listeners()).forEach(Subscriptions::cut));
     }
 
     /** A connection is over: whoever relied on it has missed something, and is let go. */

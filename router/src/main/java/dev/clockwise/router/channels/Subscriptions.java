@@ -57,6 +57,10 @@ public final class Subscriptions {
         return protocol.get();
     }
 
+    ClientSession session() {
+        return session;
+    }
+
     boolean isClosed() {
         return session.isClosed();
     }

@@ -1,5 +1,6 @@
 package dev.clockwise.router.client;
 
+import io.netty.handler.ssl.SslHandler;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Outgoing;
 import io.netty.buffer.ByteBuf;
@@ -98,6 +99,11 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
     @Override
     public void message(ByteBuf message) {
         outgoing.add(message);
+    }
+
+    @Override
+    public boolean sharesBytes() {
+        return channel.pipeline().get(SslHandler.class) == null;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.clockwise.router.client;
 
+import io.netty.buffer.ByteBufAllocator;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
@@ -39,6 +40,9 @@ public abstract class ClientSession {
     /** Bytes of replies that wait for earlier replies, or for their other parts. */
     private long early;
 
+    /** Bytes of unread messages that it shares with other clients. Another account counts them. */
+    private long shared;
+
     /** Whether it is counted again when it has taken its replies. */
     private boolean recounting;
 
@@ -74,6 +78,12 @@ public abstract class ClientSession {
 
     /** Serves the next request. Returns false if there is none that can be served now. */
     protected abstract boolean serveNext();
+
+    /** Puts requests back before all that are not served yet, and owns them. */
+    protected abstract void putBack(ByteBuf requests);
+
+    /** Whether a command of it waits at a node for an element. */
+    protected abstract boolean isBlocked();
 
     /** The memory that requests hold which are not sent on yet, in bytes. */
     protected abstract long requestBytes();
@@ -116,6 +126,42 @@ public abstract class ClientSession {
         return bytes < Memory.STEP || (bytes <= memory.largestReply() && reserve(bytes));
     }
 
+    /**
+     * Lets a client wait that has asked for more than it takes. The connection to the node cannot wait, because others share
+     * it. So this reply and all behind it are dropped, and their requests are served again later. They must all be reads.
+     *
+     * @return whether the reply is dropped
+     */
+    boolean postpone(PendingReply pending, int bytes) {
+        if (bytes < Memory.STEP
+                || early + sink.unread() + bytes <= memory.backlog()
+                || (pending == first && sink.isWritable())
+                || ending
+                || !pending.onlyReadsFromHere()) {
+            return false;
+        }
+        last = null;
+        for (PendingReply kept = first; kept != null && kept != pending; kept = kept.next) {
+            last = kept;
+        }
+        if (last == null) {
+            first = null;
+        } else {
+            last.next = null;
+        }
+        ByteBuf requests = ByteBufAllocator.DEFAULT.ioBuffer();
+        for (PendingReply dropped = pending; dropped != null; dropped = dropped.next) {
+            dropped.copyRequestTo(requests);
+            dropped.drop();
+            inFlight--;
+        }
+        putBack(requests);
+        window.replied(bytes);
+        awaitReplies();
+        count();
+        return true;
+    }
+
     /** The reply, or an error in its place if there is no room for it. */
     ByteBuf admit(ByteBuf reply) {
         int bytes = reply.readableBytes();
@@ -134,8 +180,8 @@ public abstract class ClientSession {
     }
 
     /** Closes a client that holds too much. It is told why, unless its unread replies are the burden. */
-    protected final void evict() {
-        long held = heldBytes();
+    public final void evict() {
+        long held = heldBytes() + shared;
         String why = "holds " + held + " bytes, and the router has no more room (one client may hold " + memory.share()
                 + ", all together " + memory.bound() + ")";
         LOG.warn("client {} at {} is closed: it {}", id, sink.remoteAddress(), why);
@@ -198,9 +244,17 @@ public abstract class ClientSession {
         }
 
         if (inputEnded && !isFull()) {
-            end();
+            awaitReplies(); // a read may still be postponed
+            if (inFlight == 0) {
+                end();
+            }
         }
-        sink.read(!isFull() || (stalled && !ending));
+        sink.read(!isFull() || (!ending && (stalled || looksForEnd())));
+    }
+
+    /** A blocked client that has left must take no element. Its end shows only behind all that it has sent. */
+    private boolean looksForEnd() {
+        return isBlocked() && requestBytes() < memory.backlog();
     }
 
     /** Whether no more requests may be served now. */
@@ -371,7 +425,17 @@ public abstract class ClientSession {
 
     /** About how many bytes the router holds for this client: requests, and replies that it has not taken. */
     public long heldBytes() {
-        return (closed ? 0 : requestBytes() + early) + sink.unread();
+        return (closed ? 0 : requestBytes() + early) + Math.max(0, sink.unread() - shared);
+    }
+
+    /** It shares so many more unread bytes with other clients; negative when it has taken them. */
+    public void share(long bytes) {
+        shared += bytes;
+    }
+
+    /** How many unread bytes it shares with other clients. */
+    public long sharedBytes() {
+        return shared;
     }
 
     /** The client is gone: requests without a reply get none. Does nothing the second time. */

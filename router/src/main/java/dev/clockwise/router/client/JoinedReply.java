@@ -60,14 +60,14 @@ public final class JoinedReply {
 
             @Override
             protected boolean isAbandoned() {
-                return pending.session().isClosed();
+                return pending.isDropped();
             }
         };
     }
 
     private void put(int number, @Nullable ByteBuf reply) {
         ClientSession session = pending.session();
-        if (reply != null && session.isClosed()) {
+        if (reply != null && (pending.isDropped() || session.postpone(pending, reply.readableBytes()))) {
             reply.release();
         } else if (reply != null) {
             ByteBuf kept = Pieces.tight(session.admit(reply));
@@ -75,7 +75,7 @@ public final class JoinedReply {
             held += Pieces.weight(kept);
             session.holdPart(Pieces.weight(kept));
         }
-        if (--missing > 0 || session.isClosed()) {
+        if (--missing > 0 || pending.isDropped()) {
             return;
         }
         // Joining copies the parts.
@@ -84,7 +84,7 @@ public final class JoinedReply {
             copy += part.readableBytes();
         }
         boolean fits = session.reserveReply(copy);
-        session.holdPart(-held);
+        uncount();
         try {
             pending.complete(() -> fits ? join.apply(replies) : session.replyRefusal());
         } finally {
@@ -92,7 +92,13 @@ public final class JoinedReply {
         }
     }
 
+    private void uncount() {
+        pending.session().holdPart(-held);
+        held = 0;
+    }
+
     private void release() {
+        uncount();
         for (int i = 0; i < replies.length; i++) {
             if (replies[i] != null) {
                 replies[i].release();

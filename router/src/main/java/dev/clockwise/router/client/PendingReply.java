@@ -1,5 +1,7 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.node.Memory;
+import java.util.Objects;
 import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Supplier;
@@ -15,6 +17,11 @@ public final class PendingReply {
     private final ClientSession session;
     private @Nullable ByteBuf reply;
 
+    /** Its request, if that may be served again. */
+    private @Nullable ByteBuf request;
+
+    private boolean dropped;
+
     /** Lets go of what is to become the reply. */
     private @Nullable Runnable drop;
     /** The next reply of the client. */
@@ -25,10 +32,35 @@ public final class PendingReply {
         this.session = session;
     }
 
+    /** Its request only reads, so it may be postponed. The frame begins at index 0, and stays the caller's. */
+    public void onlyReads(ByteBuf frame) {
+        if (!session.isNext(this) && frame.readableBytes() < Memory.STEP) {
+            request = frame.retain();
+        }
+    }
+
+    /** Whether this request and all behind it may be served again. */
+    boolean onlyReadsFromHere() {
+        PendingReply each = this;
+        while (each != null && each.request != null) {
+            each = each.next;
+        }
+        return each == null;
+    }
+
+    void copyRequestTo(ByteBuf out) {
+        ByteBuf frame = Objects.requireNonNull(request);
+        out.writeBytes(frame, 0, frame.writerIndex());
+    }
+
+    /** Whether nobody takes the reply. */
+    boolean isDropped() {
+        return dropped || session.isClosed();
+    }
+
     /** The reply, which this owns from now on. */
     public void complete(ByteBuf bytes) {
-
-        if (session.isClosed()) {
+        if (isDropped() || session.postpone(this, bytes.readableBytes())) {
             bytes.release();
             return;
         }
@@ -65,10 +97,12 @@ public final class PendingReply {
         drop = action;
     }
 
-    /** The client is gone: nobody takes the reply. */
+    /** The client is gone, or the request is postponed: nobody takes the reply. */
     void drop() {
+        dropped = true;
         ByteBuf taken = take();
         if (taken != null) {
+            session.holdPart(-Pieces.weight(taken));
             taken.release();
         }
         if (drop != null) {
@@ -85,6 +119,10 @@ public final class PendingReply {
     /** The reply, for whoever writes it. */
     @Nullable
     ByteBuf take() {
+        if (request != null) {
+            request.release();
+            request = null;
+        }
         ByteBuf taken = reply;
         reply = null;
         return taken;

@@ -32,6 +32,6 @@ public class RelayedCall extends Call {
 
     @Override
     protected boolean isAbandoned() {
-        return pending.session().isClosed();
+        return pending.isDropped();
     }
 }

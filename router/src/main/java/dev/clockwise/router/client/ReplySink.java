@@ -13,6 +13,11 @@ public interface ReplySink {
         message.release();
     }
 
+    /** Whether a large message waits for the client as it is, without a copy. */
+    default boolean sharesBytes() {
+        return false;
+    }
+
     /** About how many bytes the client was given and has not taken. */
     default long unread() {
         return 0;

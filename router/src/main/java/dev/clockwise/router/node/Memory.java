@@ -58,6 +58,11 @@ public final class Memory {
         return share;
     }
 
+    /** A client that can wait does so when it holds so many bytes. */
+    public long backlog() {
+        return bound / 16;
+    }
+
     /** The largest value that can be written and read, in bytes. Redis allows 512 MiB. */
     public int largestValue() {
         return (int) Math.min(512 << 20, eighth);

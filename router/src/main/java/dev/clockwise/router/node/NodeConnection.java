@@ -412,11 +412,13 @@ public final class NodeConnection {
         }
     }
 
-    /** Ends a broken channel at the node now, if that is possible. Nothing waits for the answer. */
+    /** Ends a broken channel at the node now. Nothing waits for the answer. If none comes, that channel is doubtful. */
     public void kill(ConnectionId id) {
-        if (state == State.READY) {
-            send(protocol.kill(id, dead -> {}));
-        }
+        send(protocol.kill(id, dead -> {
+            if (!dead && (state != State.READY || calls.hasLate())) {
+                dialer.doubtful(NodeAddress.of(node)).add(id);
+            }
+        }));
     }
 
     void endIfDone() {

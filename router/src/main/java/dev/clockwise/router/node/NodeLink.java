@@ -1,6 +1,7 @@
 package dev.clockwise.router.node;
 
 import java.io.IOException;
+import io.netty.buffer.ByteBufUtil;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import io.netty.buffer.ByteBuf;
@@ -45,6 +46,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private static final String REFUSED = "Connection refused";
 
+    /** So many bytes of a dropped message are kept. They tell whose it was. */
+    private static final int HEAD = 1 << 10;
+
     private final Listener listener;
     private final LoopFlush flush;
     private final NodeProtocol.Replies reader;
@@ -56,8 +60,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final Memory memory;
     private final Memory.Account account;
 
-    /** Whether the reply that arrives is dropped, because there is no room for it. */
-    private boolean skipping;
+    /** The beginning of the reply that arrives, if that is dropped because there is no room for it. */
+    private byte @Nullable [] skipping;
 
     private boolean over;
     private boolean cut;
@@ -170,9 +174,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 account.hold(0); // from here on its client holds it
                 if (over) {
                     frame.release();
-                } else if (skipping) {
+                } else if (skipping != null) {
                     frame.release();
-                    skipped();
+                    skipped(skipping);
                 } else if (reader.isPush()) {
                     listener.pushed(this, frame);
                 } else {
@@ -183,30 +187,32 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             lose("it broke the protocol: " + breach.getMessage());
         }
         unread = Pieces.rest(unread);
-        if (skipping || reader.expected() > mostBytes) {
+        if (skipping != null || reader.expected() > mostBytes) {
             skip();
         }
         account.hold(unread.capacity());
     }
 
     private int aim() {
-        return skipping ? 0 : Pieces.aim(unread, reader.expected(), mostBytes);
+        return skipping != null || unread.readableBytes() < HEAD ? 0 : Pieces.aim(unread, reader.expected(), mostBytes);
     }
 
     /** Drops what has arrived of a reply. Its rest is dropped as it comes. */
     private void skip() {
-        if (!over && unread.isReadable()) {
-            skipping = true;
+        if (!over && unread.readableBytes() >= (skipping == null ? HEAD : 1)) {
+            if (skipping == null) {
+                skipping = ByteBufUtil.getBytes(unread, unread.readerIndex(), HEAD);
+            }
             reader.skip(unread);
             unread = Pieces.rest(unread);
             account.hold(unread.capacity());
         }
     }
 
-    private void skipped() {
-        skipping = false;
+    private void skipped(byte[] head) {
+        skipping = null;
         if (reader.isPush()) {
-            lose("the router has no room for one of its messages");
+            listener.pushed(this, reader.dropped(head));
         } else {
             listener.received(this, reader.error(memory.replyRefusal()));
         }

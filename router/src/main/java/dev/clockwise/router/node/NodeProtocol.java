@@ -32,6 +32,9 @@ public interface NodeProtocol {
 
         /** An error that stands for a skipped reply. The caller owns it. */
         ByteBuf error(String text);
+
+        /** A message that stands for a skipped message, which began with these bytes. The caller owns it. */
+        ByteBuf dropped(byte[] head);
     }
 
     /** The version of the protocol, for people and metrics. */

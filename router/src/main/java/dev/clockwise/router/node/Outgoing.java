@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outgoing {
 
-    private static final int SMALL = 2 << 10;
+    /** Pieces of up to so many bytes are copied. */
+    public static final int SMALL = 2 << 10;
+
     private static final int BATCH = 16 << 10;
 
     private final Channel channel;

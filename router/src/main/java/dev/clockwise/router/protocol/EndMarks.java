@@ -1,6 +1,5 @@
 package dev.clockwise.router.protocol;
 
-import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -11,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the true end of a script's reply. Redis 7.0 copies line ends from a script into its error, and the rest of that
- * error looks like more replies. So a PING with a secret follows each script. Behind an error, all bytes up to that secret
+ * error looks like more replies. So a mark with a secret follows each script. Behind an error, all bytes up to that secret
  * are dropped. Used for one channel.
+ *
+ * <p>The mark is an unknown command, whose name Redis repeats in its error. PING would not do: a node can refuse it with
+ * BUSY, LOADING or NOPERM, and a script can forge those.
  */
 final class EndMarks {
     private static final String SECRET = UUID.randomUUID().toString().replace("-", "");
@@ -33,7 +35,11 @@ final class EndMarks {
     /** The command to send behind the call of this number. */
     ByteBuf mark(long call) {
         marked.add(call);
-        return Ask.frame("PING", SECRET + call);
+        return Ask.frame(name(call));
+    }
+
+    private static String name(long call) {
+        return "clockwise-end-" + call + "-" + SECRET;
     }
 
     /** The next reply that is no mark; null if it has not arrived yet. */
@@ -64,18 +70,14 @@ final class EndMarks {
     }
 
     private boolean dropUpToMark(ByteBuf bytes) {
-        // Each mark has its number. So a later mark cannot stand for one that was refused.
-        byte[] mark = Ask.bytes(SECRET + replies + "\r\n");
+        byte[] mark = Ask.bytes(name(replies));
         int found = ByteBufUtil.indexOf(Unpooled.wrappedBuffer(mark), bytes.slice());
-        if (found >= 0) {
-            bytes.skipBytes(found + mark.length);
-            return true;
+        if (found < 0) {
+            bytes.skipBytes(Math.max(0, bytes.readableBytes() - mark.length));
+            return false;
         }
-        if (bytes.bytesBefore((byte) '-') >= 0) {
-            // This may be BUSY, LOADING or NOPERM. A script can forge those too, so nothing behind it can be trusted.
-            throw new ProtocolException("a script failed, and the PING behind it was not answered");
-        }
-        bytes.skipBytes(Math.max(0, bytes.readableBytes() - mark.length));
-        return false;
+        int lineEnd = bytes.skipBytes(found).bytesBefore((byte) '\n');
+        bytes.skipBytes(lineEnd + 1);
+        return lineEnd >= 0;
     }
 }

@@ -29,6 +29,9 @@ public enum RedisProtocol implements NodeProtocol {
     /** Version 2 with a login only. It reaches a node that is busy or fenced, so it must never carry a command on keys. */
     CONTROL;
 
+    /** The first word of the message that stands for a dropped one. The second is the beginning of that one. */
+    public static final String DROPPED = "dropped";
+
     private static final Pattern CLIENT_INFO = Pattern.compile("\\bid=([0-9]{1,18}) addr=(\\S+) ");
     private static final Pattern RUN_ID = Pattern.compile("\\brun_id:(\\S{1,64})");
     private static final String BUSY = "-BUSY ";
@@ -78,6 +81,11 @@ public enum RedisProtocol implements NodeProtocol {
             @Override
             public ByteBuf error(String text) {
                 return write(out -> out.error(text));
+            }
+
+            @Override
+            public ByteBuf dropped(byte[] head) {
+                return write(out -> out.push(2).blob(DROPPED).blob(head));
             }
         };
     }

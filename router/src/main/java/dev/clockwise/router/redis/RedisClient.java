@@ -54,6 +54,20 @@ public final class RedisClient extends ClientSession {
     }
 
     @Override
+    protected void putBack(ByteBuf frames) {
+        if (waiting != null) {
+            requests.putBack(waiting.frame());
+            waiting = null;
+        }
+        requests.putBack(frames);
+    }
+
+    @Override
+    protected boolean isBlocked() {
+        return commands.blocking.bytes(this) > 0;
+    }
+
+    @Override
     protected boolean serveNext() {
         Request request;
         try {

@@ -98,9 +98,11 @@ public final class RedisCommands {
         Node owner = null;
         try {
             CommandSpec spec = allowed(client, found, request);
-
-            if (spec.treatment(request) == Treatment.KEYED
-                    && !client.transaction().isOpen()) {
+            Treatment treatment = client.transaction().isOpen() ? Treatment.TRANSACTION : spec.treatment(request);
+            if (spec.kind() == CommandKind.READ && (treatment == Treatment.KEYED || treatment == Treatment.SPLIT)) {
+                pending.onlyReads(request.frame());
+            }
+            if (treatment == Treatment.KEYED) {
                 owner = planner.onlyOwner(table, spec, request);
             }
             if (owner != null) {

@@ -63,6 +63,14 @@ final class RequestBuffer {
         }
     }
 
+    /** Puts whole requests back before all others, and owns them. */
+    void putBack(ByteBuf frames) {
+        later.addFirst(unread);
+        laterBytes += unread.capacity();
+        unread = frames;
+        reader = reader();
+    }
+
     /** The next request; null where it has not arrived whole. */
     @Nullable
     Request next() {

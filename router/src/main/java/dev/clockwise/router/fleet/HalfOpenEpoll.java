@@ -1,0 +1,81 @@
+package dev.clockwise.router.fleet;
+
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.IoOps;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollIoOps;
+
+/**
+ * Netty's epoll, mended for half-closed sockets. Netty 4.2.18 removes a socket from epoll when it waits for no event, and
+ * cannot add it again. A half-closed client then loses its replies as soon as a write must wait. Here such a socket stays.
+ * It is edge-triggered meanwhile, so a hang-up wakes the thread only once.
+ */
+record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
+
+    static IoHandlerFactory factory() {
+        IoHandlerFactory netty = EpollIoHandler.newFactory();
+        return executor -> new HalfOpenEpoll(netty.newHandler(executor));
+    }
+
+    @Override
+    public IoRegistration register(IoHandle handle) throws Exception {
+        return new Staying(epoll.register(handle));
+    }
+
+    @Override
+    public void initialize() {
+        epoll.initialize();
+    }
+
+    @Override
+    public int run(IoHandlerContext context) {
+        return epoll.run(context);
+    }
+
+    @Override
+    public void prepareToDestroy() {
+        epoll.prepareToDestroy();
+    }
+
+    @Override
+    public void destroy() {
+        epoll.destroy();
+    }
+
+    @Override
+    public void wakeup() {
+        epoll.wakeup();
+    }
+
+    @Override
+    public boolean isCompatible(Class<? extends IoHandle> type) {
+        return epoll.isCompatible(type);
+    }
+
+    private record Staying(IoRegistration socket) implements IoRegistration {
+        @Override
+        public long submit(IoOps events) {
+            return socket.submit(events.equals(EpollIoOps.NONE) ? EpollIoOps.EPOLLET : events);
+        }
+
+        @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals") // Netty's signature
+        public <T> T attachment() {
+            return socket.attachment();
+        }
+
+        @Override
+        public boolean isValid() {
+            return socket.isValid();
+        }
+
+        @Override
+        public boolean cancel() {
+            return socket.cancel();
+        }
+    }
+}
