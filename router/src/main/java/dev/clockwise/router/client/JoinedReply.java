@@ -70,7 +70,8 @@ public final class JoinedReply {
         if (reply != null && (pending.isDropped() || session.postpone(pending, reply.readableBytes()))) {
             reply.release();
         } else if (reply != null) {
-            ByteBuf kept = Pieces.tight(session.admit(reply));
+            // The parts of the largest reply must leave room for their copy.
+            ByteBuf kept = Pieces.tight(session.admit(reply), session.loop().memory().backlog() / replies.length);
             replies[number] = kept;
             held += Pieces.weight(kept);
             session.holdPart(Pieces.weight(kept));

@@ -35,8 +35,14 @@ public final class Pieces {
 
     /** The same bytes, fit for waiting: a copy if they fill less than half of their buffer. Owns what it is given. */
     public static ByteBuf tight(ByteBuf bytes) {
+        return tight(bytes, Long.MAX_VALUE);
+    }
+
+    /** The same, but also a copy if more than {@code spare} bytes of their buffer are unused. */
+    public static ByteBuf tight(ByteBuf bytes, long spare) {
         int length = bytes.readableBytes();
-        if (weight(bytes) / 2 <= length) {
+        int weight = weight(bytes);
+        if (weight / 2 <= length && weight - length <= spare) {
             return bytes;
         }
         ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer(length).writeBytes(bytes);
