@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transaction is not executed if one of its keys has moved since it was named. */
+/** A transaction follows its keys. It is not executed if they are parted, or if they move under a WATCH. */
 class MovedTransactionsTest extends OnTwoServers {
 
     private static final String NO_ARRAY = "*-1\r\n";
@@ -56,22 +56,23 @@ class MovedTransactionsTest extends OnTwoServers {
         assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n1\r\n");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void execIsAborted(Change change) throws Exception {
+    @Test
+    void execIsAbortedIfTheKeysAreParted() throws Exception {
         begin(stays, moves, stays);
-        apply(change);
+        apply(Change.NODE_JOINS);
+        queue(moves);
         assertRefused("-EXECABORT");
     }
 
     @ParameterizedTest
     @EnumSource
-    void commandsAfterTheMoveAreStillQueued(Change change) throws Exception {
+    void itIsExecutedAtTheNewOwner(Change change) throws Exception {
         begin(moves);
         apply(change);
         queue(moves);
         assertThat(client.ask("PING")).isEqualTo(QUEUED);
-        assertRefused("-EXECABORT");
+        assertThat(client.ask("EXEC")).isEqualTo("*3\r\n:1\r\n:2\r\n+PONG\r\n");
+        assertThat(first.ask("GET " + moves)).isEqualTo(NULL);
     }
 
     @ParameterizedTest
@@ -93,17 +94,22 @@ class MovedTransactionsTest extends OnTwoServers {
         assertRefused("_\r\n");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMoveThereAndBackCounts(boolean watched) throws Exception {
-        if (watched) {
-            assertThat(client.ask("WATCH " + moves)).isEqualTo(OK);
-        }
+    @Test
+    void skippedVersionsMayHideAMoveThereAndBack() throws Exception {
+        assertThat(client.ask("WATCH " + moves)).isEqualTo(OK);
+        begin(moves);
+        fleet.serve(fleet.revision().withVersion(fleet.revision().version() + 6));
+        assertRefused(NO_ARRAY);
+    }
+
+    @Test
+    void aMoveThereAndBackCounts() throws Exception {
+        assertThat(client.ask("WATCH " + moves)).isEqualTo(OK);
         begin(moves);
         Topology before = fleet.topology();
         apply(Change.NODE_JOINS);
         returnTo(before);
-        assertRefused(watched ? NO_ARRAY : "-EXECABORT");
+        assertRefused(NO_ARRAY);
     }
 
     @Test

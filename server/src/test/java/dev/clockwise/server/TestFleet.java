@@ -2,6 +2,7 @@ package dev.clockwise.server;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.concurrent.CompletableFuture;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
@@ -205,6 +206,22 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
         requireNonNull(source, "only a fleet that started from options tells of changes")
                 .refresh();
         topology = next;
+    }
+
+    /** Replaces the file, and waits until each event loop serves this version. */
+    void serve(Revision next) throws IOException, InterruptedException {
+        Path fresh =
+                Files.writeString(file.resolveSibling("next.yaml"), TopologyDocument.write(next, DocumentFormat.YAML));
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        requireNonNull(source).refresh();
+        topology = next.topology();
+        await(() -> revision().version() >= next.version(), "version " + next.version());
+        listener.fleet().inEachLoop(loop -> CompletableFuture.completedFuture(null)).join();
+    }
+
+    /** The document that the router serves. */
+    Revision revision() {
+        return listener.fleet().table().revision();
     }
 
     /** Waits until the router holds a node to be in this state. */

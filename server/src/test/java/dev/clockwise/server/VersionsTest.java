@@ -14,7 +14,6 @@ import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +54,7 @@ class VersionsTest {
     }
 
     @Test
-    void copyingIsServedAndHoldingStaysRefusedThroughAnOutage() throws Exception {
+    void copyingIsServedAndAMoveToNoAddressStaysRefusedThroughAnOutage() throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1);
                 Talk client = fleet.talk()) {
             Revision copying = Revision.of(fleet.topology())
@@ -64,8 +63,9 @@ class VersionsTest {
             assertThat(fleet.get("/topology").body())
                     .contains("copying", "redis://h:1")
                     .doesNotContain("s3cret");
-            String holding = TopologyDocument.write(copying.thenHolding(Instant.EPOCH), DocumentFormat.YAML);
-            fleet.replace(holding);
+            String refused = TopologyDocument.write(
+                    copying.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))), DocumentFormat.YAML);
+            fleet.replace(refused);
             await().until(() -> fleet.listener().fleet().refusal() != null);
 
             Files.delete(folder.resolve("topology.yaml"));
@@ -73,9 +73,9 @@ class VersionsTest {
             assertThat(fleet.get("/metrics").body())
                     .contains("topology_store_away{cluster=\"redis\"} 1.0", "topology_version{cluster=\"redis\"} 2.0");
             assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
-            fleet.replace(holding);
+            fleet.replace(refused);
             await().until(() -> fleet.json("/topology").get("storeAway").isNull());
-            assertThat(fleet.json("/topology").get("refused").asString()).contains("was holding");
+            assertThat(fleet.json("/topology").get("refused").asString()).contains("must be redis://");
         }
     }
 

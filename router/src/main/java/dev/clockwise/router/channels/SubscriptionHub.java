@@ -46,6 +46,9 @@ public final class SubscriptionHub implements TableWatcher {
     private @Nullable Handover handover;
     private int changes;
 
+    /** Whether the last table was one of a move. */
+    private boolean moving;
+
     /** The hub of one event loop. */
     public SubscriptionHub(FleetLoop loop) {
         this.loop = loop;
@@ -81,7 +84,7 @@ public final class SubscriptionHub implements TableWatcher {
         if (homes.isEmpty()) {
             topic.fail(Planner.NO_OWNER, true);
         } else {
-            topic.placeAt(homes);
+            topic.placeAt(homes, table.isMoving() ? feeds(table.afterMove(), topic) : List.of());
         }
     }
 
@@ -122,23 +125,37 @@ public final class SubscriptionHub implements TableWatcher {
             handover.end();
         }
         handover = new Handover(this, loop.table());
-        int change = ++changes;
-        later(() -> {
-            if (change == changes && handover != null) {
-                handover.end();
-                handover = null;
-            }
-        });
+        endHandoverLater();
         List<CompletableFuture<?>> answers = new ArrayList<>();
-        for (Topic topic : all()) {
-            feeds(next, topic).forEach(feed -> answers.add(topic.prepareAt(feed)));
+        for (RoutingTable table : next.isMoving() ? List.of(next, next.afterMove()) : List.of(next)) {
+            for (Topic topic : all()) {
+                feeds(table, topic).forEach(feed -> answers.add(topic.prepareAt(feed)));
+            }
         }
         return Stages.all(answers);
     }
 
+    /** It lasts through a move, however long that takes. */
+    private void endHandoverLater() {
+        int change = ++changes;
+        later(() -> {
+            if (change == changes && handover != null && !moving) {
+                handover.end();
+                handover = null;
+            }
+        });
+    }
+
     @Override
     public void changed(RoutingTable now) {
-        all().forEach(topic -> place(now, topic));
+        boolean wasMoving = moving;
+        moving = now.isMoving();
+        if (wasMoving && !moving) {
+            endHandoverLater();
+        }
+        if (!(wasMoving && now.isSwitching())) {
+            all().forEach(topic -> place(now, topic));
+        }
     }
 
     /** Runs something once what was sent to a node by an older topology has arrived. */

@@ -47,6 +47,9 @@ final class Topic {
     static final class Place {
         private boolean confirmed;
         private boolean home = true;
+
+        /** A move will make it a home. */
+        private boolean coming;
     }
 
     private final SubscriptionHub hub;
@@ -132,8 +135,8 @@ final class Topic {
         return any;
     }
 
-    /** Its messages are to come from these nodes; others are left once these send them. */
-    void placeAt(List<SubscriberConnection> homes) {
+    /** Its messages are to come from {@code homes}, and after a move from {@code coming}. Other nodes are left later. */
+    void placeAt(List<SubscriberConnection> homes, List<SubscriberConnection> coming) {
         places.forEach((feed, place) -> place.home = homes.contains(feed));
         for (SubscriberConnection feed : homes) {
             if (!over && !places.containsKey(feed)) {
@@ -142,6 +145,10 @@ final class Topic {
                 CompletableFuture<?> unused = feed.join(this, place);
             }
         }
+        for (SubscriberConnection feed : coming) {
+            CompletableFuture<?> unused = prepareAt(feed);
+        }
+        places.forEach((feed, place) -> place.coming = coming.contains(feed));
         settle();
     }
 
@@ -169,7 +176,7 @@ final class Topic {
         CompletableFuture<Void> awaited = ready;
         ready = new CompletableFuture<>();
         awaited.complete(null);
-        if (!leavingLater && places.values().stream().anyMatch(place -> !place.home)) {
+        if (!leavingLater && places.values().stream().anyMatch(place -> !place.home && !place.coming)) {
             leavingLater = true;
             hub.later(this::leaveOthers);
         }
@@ -182,10 +189,11 @@ final class Topic {
             return;
         }
         places.entrySet().removeIf(entry -> {
-            if (!entry.getValue().home) {
+            boolean needless = !entry.getValue().home && !entry.getValue().coming;
+            if (needless) {
                 CompletableFuture<?> unused = entry.getKey().leave(this);
             }
-            return !entry.getValue().home;
+            return needless;
         });
     }
 

@@ -1,11 +1,11 @@
 package dev.clockwise.router.fleet;
 
+import java.util.LinkedHashMap;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeProtocol;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -24,7 +24,7 @@ public final class ConnectionPool {
     private final FleetLoop loop;
 
     /** The oldest is first. A sweep is scheduled while the map is not empty. */
-    private final Map<Kind, ArrayDeque<Idle>> idle = new HashMap<>();
+    private final Map<Kind, ArrayDeque<Idle>> idle = new LinkedHashMap<>();
 
     ConnectionPool(FleetLoop loop) {
         this.loop = loop;
@@ -45,12 +45,18 @@ public final class ConnectionPool {
 
     /** Takes a connection back. It must have all its replies, and no state at the node. */
     public void giveBack(NodeConnection connection) {
+        connection.rename();
         if (idle.isEmpty()) {
             loop.after(IDLE_NANOS, this::sweep);
         }
         idle.computeIfAbsent(
                         new Kind(Endpoint.of(connection.node()), connection.protocol()), kind -> new ArrayDeque<>())
                 .addLast(new Idle(connection, loop.nanoTime()));
+    }
+
+    /** Puts the present version into the names of the idle connections. A mover waits for that. */
+    void rename() {
+        idle.values().forEach(kept -> kept.forEach(each -> each.connection().rename()));
     }
 
     private void sweep() {

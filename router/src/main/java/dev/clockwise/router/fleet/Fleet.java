@@ -34,8 +34,13 @@ public final class Fleet implements AutoCloseable {
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** The highest version that was accepted. Its table may not be published yet. */
-    private long accepted;
+    private final MoveWaits waits = new MoveWaits();
+
+    /** The table of the highest version that was accepted. It may not be published yet. */
+    private RoutingTable accepted;
+
+    /** Is done when all loops are prepared for that table, and for the end of its move. */
+    private CompletableFuture<Void> prepared = CompletableFuture.completedFuture(null);
 
     /** Why what the source has is not what holds, where it was refused. */
     private volatile @Nullable String refusal;
@@ -64,7 +69,14 @@ public final class Fleet implements AutoCloseable {
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
         checks = new HealthChecks(loops.values().iterator().next(), state, options.checks());
-        accepted = first.version();
+        accepted = state.table();
+        waits.changed(accepted, loops().get(0));
+        HoldDeadline deadline = new HoldDeadline(source, environment, loops().get(0), options.nodes().replyTimeout(), version -> {
+            state.overdue(version);
+            wakeLoops();
+        });
+        loops().get(0).watch(deadline);
+        loops().get(0).loop().execute(() -> deadline.changed(state.table()));
         subscription = source.watch(new Updates());
     }
 
@@ -122,29 +134,50 @@ public final class Fleet implements AutoCloseable {
 
     /** A topology change, from its beginning to its end. */
     private synchronized void change(Revision revision) {
-        if (revision.version() <= accepted) {
+        if (revision.version() <= accepted.version()) {
             return;
         }
         // 1. Build the next table. If that fails, the present one stays.
         RoutingTable next;
         try {
             requireServable(revision);
-            next = RoutingTable.of(revision, table().placement().changedTo(revision.topology()));
+            next = accepted.then(revision);
         } catch (IllegalArgumentException e) {
             String problem = String.valueOf(e.getMessage());
             refusal = problem;
             options.events().forEach(events -> events.onRefusal(revision, table().revision(), problem));
             return;
         }
-        accepted = revision.version();
+        boolean foreseen = accepted.foresees(revision);
+        accepted = next;
         refusal = null;
+        if (next.holds()) {
+            publish(next); // a mover waits for this, so it comes before step 2
+        }
         // 2. Each loop connects to the new nodes, for a second at most. Commands still go by the present table.
-        CompletableFuture<?> unused = inEachLoop(loop -> loop.prepare(next)).whenComplete((done, problem) -> {
-            // 3. Publish the table, unless a newer one was faster. New commands go by it.
-            state.publish(next);
+        //    A move does this once, at its beginning.
+        if (!foreseen) {
+            prepared = inEachLoop(loop -> loop.prepare(next));
+        }
+        CompletableFuture<?> unused = prepared.whenComplete((done, problem) -> publish(next));
+    }
+
+    private void publish(RoutingTable next) {
+        // 3. Publish the table, unless a newer one was faster. New commands go by it.
+        state.publish(next, () -> {
             // 4. Each loop leaves the old nodes and tells its watchers. They move blocked clients and subscriptions.
-            loops.values().forEach(loop -> loop.loop().execute(loop::catchUp));
+            wakeLoops();
+            waits.changed(next, loops().get(0));
         });
+    }
+
+    private void wakeLoops() {
+        loops.values().forEach(loop -> loop.loop().execute(loop::catchUp));
+    }
+
+    /** How long commands have waited for moves. */
+    public MoveWaits waits() {
+        return waits;
     }
 
     /** What is known now. */
@@ -164,16 +197,12 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Refuses what a router cannot carry out. While keys are copied, it serves as if none were.
+     * Refuses what a router cannot carry out.
      *
-     * @throws IllegalArgumentException if the state is holding, or a node has no address
+     * @throws IllegalArgumentException if a node has no address
      */
     public static void requireServable(Revision revision) {
-        if (revision.state() == Revision.State.HOLDING) {
-            throw new IllegalArgumentException(
-                    "state must be plain or copying, because this router cannot hold commands"
-                            + " (was holding): publish a plain document, or use a newer router");
-        }
+        revision.next().ifPresent(next -> next.nodes().forEach(NodeAddress::of));
         revision.topology().nodes().forEach(NodeAddress::of);
     }
 

@@ -17,6 +17,16 @@ public final class FleetLog implements FleetEvents {
 
     @Override
     public void onTopology(Revision revision) {
+        if (revision.state() == Revision.State.HOLDING) {
+            return; // clients wait; MoveWaits tells of it afterwards
+        }
+        if (revision.state() == Revision.State.COPYING) {
+            LOG.info(
+                    "a move copies keys under version {}; big keys whose writes wait: {}",
+                    revision.version(),
+                    revision.held().size());
+            return;
+        }
         Topology topology = revision.topology();
         LOG.info(
                 "topology of version {} holds, epoch {}, {} nodes",

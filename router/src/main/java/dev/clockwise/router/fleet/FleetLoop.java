@@ -55,8 +55,8 @@ public final class FleetLoop {
 
     private RoutingTable table;
 
-    /** The topology that is on its way, or else the present one. */
-    private RoutingTable newest;
+    /** The tables that are on their way, oldest first. */
+    private final List<RoutingTable> coming = new ArrayList<>();
 
     private int turn;
     private boolean closed;
@@ -77,7 +77,6 @@ public final class FleetLoop {
         this.state = state;
         this.observer = state.observer(first);
         this.table = state.table();
-        this.newest = table;
     }
 
     /** The present table. If it is new, this loop first {@linkplain #catchUp catches up}. Ask once for each command. */
@@ -88,12 +87,14 @@ public final class FleetLoop {
 
     /** Connects to the new nodes of a table that is on its way, and lets the watchers prepare. */
     CompletableFuture<Void> prepare(RoutingTable next) {
-        newest = next;
+        if (next.version() > table().version()) {
+            coming.add(next);
+        }
         Set<NodeProtocol> inUse = new LinkedHashSet<>(List.of(protocol));
         allShared().forEach(connection -> inUse.add(connection.protocol()));
         List<CompletableFuture<Void>> steps = new ArrayList<>();
-        for (Node node : next.active()) {
-            if (!Endpoint.of(node).isIn(table().topology())) {
+        for (Node node : next.activeOrJoining()) {
+            if (!table.isActive(node) && isKnown(Endpoint.of(node))) {
                 inUse.forEach(spoken -> steps.add(to(node, spoken).connectNow()));
             }
         }
@@ -118,11 +119,12 @@ public final class FleetLoop {
 
     private void updateConnections() {
         List<NodeConnection> before = allShared();
-        shared.keySet().removeIf(endpoint -> !endpoint.isIn(table.topology()) && !endpoint.isIn(newest.topology()));
+        coming.removeIf(next -> next.version() <= table.version());
+        shared.keySet().removeIf(endpoint -> !isKnown(endpoint));
         sharedByNode.clear();
         dialer.meters()
-                .keep(Stream.of(table.topology(), newest.topology())
-                        .flatMap(topology -> topology.nodes().stream())
+                .keep(Stream.concat(Stream.of(table), coming.stream())
+                        .flatMap(each -> Stream.concat(each.topology().nodes().stream(), each.joining().stream()))
                         .map(Node::id)
                         .collect(Collectors.toSet()));
         for (NodeConnection connection : before) {
@@ -135,11 +137,16 @@ public final class FleetLoop {
                 connection.rename();
             }
         }
+        pool.rename();
+    }
+
+    private boolean isKnown(Endpoint endpoint) {
+        return table.has(endpoint) || coming.stream().anyMatch(next -> next.has(endpoint));
     }
 
     /** Connects to all nodes. */
     void warm() {
-        table().active().forEach(node -> to(node).connect());
+        table().activeOrJoining().forEach(node -> to(node).connect());
     }
 
     /** The shared connection to a node of the table, in the fleet's own protocol. */
@@ -164,11 +171,19 @@ public final class FleetLoop {
         return opened;
     }
 
-    /** The version that a node's fence is compared with. A joining node gets that of the topology on its way. */
+    /**
+     * The version in the name of a connection: no command goes there by an older table. So it is that of this loop's
+     * table, even if a newer one is published. A joining node gets that of the first table that will have it.
+     */
     private long versionFor(Node node) {
-        RoutingTable present = state.table();
-        Endpoint endpoint = Endpoint.of(node);
-        return (!endpoint.isIn(present.topology()) && endpoint.isIn(newest.topology()) ? newest : present).version();
+        if (!coming.isEmpty() && !table.has(Endpoint.of(node))) {
+            for (RoutingTable next : coming) {
+                if (next.has(Endpoint.of(node))) {
+                    return next.version();
+                }
+            }
+        }
+        return table.version();
     }
 
     /** A new connection for one user, who must close it. It ends when it breaks. */
@@ -239,7 +254,7 @@ public final class FleetLoop {
 
     /** Any node that owns keys, one after the other, and rather one that is not down; {@link Node#NONE} if there is none. */
     public Node any() {
-        List<Node> active = table().active();
+        List<Node> active = table.active();
         for (int i = 0; i < active.size(); i++) {
             Node node = active.get(Math.floorMod(turn++, active.size()));
             if (!table.isOut(node) && !to(node).isDown()) {

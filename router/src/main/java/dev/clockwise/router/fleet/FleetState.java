@@ -1,7 +1,6 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeObserver;
@@ -33,7 +32,7 @@ final class FleetState {
     FleetState(Revision first, FleetOptions options, Consumer<Node> returning) {
         this.options = options;
         this.returning = returning;
-        this.table = RoutingTable.of(first, Placement.of(first.topology()));
+        this.table = RoutingTable.of(first);
         first.topology().nodes().forEach(node -> healths.put(node.id(), health(node)));
     }
 
@@ -46,8 +45,19 @@ final class FleetState {
         return new NodeHealth(node, options.checks(), options.policy() == FailurePolicy.REROUTE, this::changed);
     }
 
-    /** Makes a table the present one, if it is newer. Nodes that keep their address keep their health. */
-    synchronized void publish(RoutingTable next) {
+    /** Commands wait no longer for the hold of this version. */
+    synchronized void overdue(long version) {
+        if (table.version() == version) {
+            table = table.asOverdue();
+        }
+    }
+
+    /**
+     * Makes a table the present one, if it is newer. Nodes that keep their address keep their health.
+     *
+     * @param first runs before the events are told, which may be slow
+     */
+    synchronized void publish(RoutingTable next, Runnable first) {
         Topology before = table.topology();
         Topology now = next.topology();
         if (next.version() <= table.version()) {
@@ -60,6 +70,7 @@ final class FleetState {
             }
         }
         show(next);
+        first.run();
         for (Node node : now.nodes()) {
             Objects.requireNonNull(healths.get(node.id())).node(node);
         }

@@ -1,5 +1,8 @@
 package dev.clockwise.router.fleet;
 
+import java.util.stream.Stream;
+import dev.clockwise.router.node.Endpoint;
+import org.jspecify.annotations.Nullable;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
@@ -23,27 +26,129 @@ public final class RoutingTable {
 
     private final Set<String> returning;
 
+    private final @Nullable MovingKeys moving;
+    private final List<Node> activeNext;
+    private final boolean holds;
+    private final boolean overdue;
+
     private RoutingTable(
-            Revision revision, Placement placement, List<Node> active, Set<String> out, Set<String> returning) {
+            Revision revision,
+            Placement placement,
+            @Nullable MovingKeys moving,
+            Set<String> out,
+            Set<String> returning,
+            boolean overdue) {
         this.topology = placement.topology();
         this.revision = revision;
         this.placement = placement;
-        this.active = active;
-
+        this.active = activeIn(topology);
         this.out = out;
         this.returning = returning;
+        this.moving = moving;
+        this.activeNext = moving == null ? active : activeIn(moving.after().topology());
+        this.holds = revision.deadline().isPresent();
+        this.overdue = overdue;
     }
 
-    /** A table in which every node serves the keys that it owns. */
-    static RoutingTable of(Revision revision, Placement placement) {
-        List<Node> active =
-                placement.topology().nodes().stream().filter(Node::isActive).toList();
-        return new RoutingTable(revision, placement, active, Set.of(), Set.of());
+    private static List<Node> activeIn(Topology topology) {
+        return topology.nodes().stream().filter(Node::isActive).toList();
+    }
+
+    /** A table in which no node is out. */
+    static RoutingTable of(Revision revision) {
+        return plain(revision.version(), Placement.of(revision.topology())).then(revision);
+    }
+
+    private static RoutingTable plain(long version, Placement placement) {
+        return new RoutingTable(Revision.of(version, placement.topology()), placement, null, Set.of(), Set.of(), false);
+    }
+
+    /** The table of a later document. It shares the placements that are built already. */
+    RoutingTable then(Revision later) {
+        Placement now = placed(later.topology());
+        MovingKeys keys = later.next().isEmpty() ? null : MovingKeys.of(now, placed(later.next().get()));
+        return new RoutingTable(later, now, keys, Set.of(), Set.of(), false);
+    }
+
+    private Placement placed(Topology wanted) {
+        Placement near = moving != null && isSame(moving.after().topology(), wanted) ? moving.after() : placement;
+        return near.topology().equals(wanted) ? near : near.changedTo(wanted);
+    }
+
+    /** Whether a later document only carries on or ends the move of this table. Then nothing more must be prepared. */
+    boolean foresees(Revision later) {
+        if (moving == null) {
+            return false;
+        }
+        Topology after = moving.after().topology();
+        return later.next().isEmpty()
+                ? isSame(after, later.topology()) || isSame(topology, later.topology())
+                : isSame(topology, later.topology()) && isSame(after, later.next().get());
+    }
+
+    private static boolean isSame(Topology one, Topology other) {
+        return one.withEpoch(other.epoch()).equals(other);
     }
 
     /** This table with others standing in for some nodes, and none for those that are coming back. */
     RoutingTable with(Set<String> nodesOut, Set<String> nodesReturning) {
-        return new RoutingTable(revision, placement, active, Set.copyOf(nodesOut), Set.copyOf(nodesReturning));
+        return new RoutingTable(revision, placement, moving, Set.copyOf(nodesOut), Set.copyOf(nodesReturning), overdue);
+    }
+
+    /** This table when its hold has lasted too long. */
+    RoutingTable asOverdue() {
+        return new RoutingTable(revision, placement, moving, out, returning, true);
+    }
+
+    /** The table after the switch, to prepare for it. Without a move it is this table. */
+    public RoutingTable afterMove() {
+        return moving == null ? this : plain(version(), moving.after());
+    }
+
+    /** Whether a move is under way. */
+    public boolean isMoving() {
+        return moving != null;
+    }
+
+    /** Whether a move is under way that takes this key to another server. */
+    public boolean moves(byte[] key) {
+        return moving != null && moving.moves(key);
+    }
+
+    /** Whether some commands must wait: for the switch, or for the copy of a big key. */
+    public boolean holds() {
+        return holds;
+    }
+
+    /** Whether all commands on moving keys must wait. */
+    public boolean isSwitching() {
+        return revision.state() == Revision.State.HOLDING;
+    }
+
+    /** Whether the hold has lasted so long that commands fail instead of waiting. */
+    public boolean isOverdue() {
+        return overdue;
+    }
+
+    /** Whether this node is a member at this address, now or after the move. */
+    boolean has(Endpoint endpoint) {
+        return endpoint.isIn(topology) || (moving != null && endpoint.isIn(moving.after().topology()));
+    }
+
+    /** Whether this node owns keys at this address. */
+    public boolean isActive(Node node) {
+        return Endpoint.of(node).isIn(topology)
+                && topology.node(node.id()).orElseThrow().isActive();
+    }
+
+    /** The nodes that own no keys now, but will after the move. */
+    public List<Node> joining() {
+        return activeNext.stream().filter(node -> !isActive(node)).toList();
+    }
+
+    /** The nodes that own keys now or after the move. */
+    public List<Node> activeOrJoining() {
+        return Stream.concat(active.stream(), joining().stream()).toList();
     }
 
     /** The document that this table was made from. */

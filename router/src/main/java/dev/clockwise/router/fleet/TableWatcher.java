@@ -5,11 +5,14 @@ import java.util.concurrent.CompletableFuture;
 /** Hears of routing tables in one event loop, before commands go by them. */
 public interface TableWatcher {
 
-    /** A table is on its way. It waits for the result, but for a second at most. */
+    /**
+     * A table is on its way. It waits for the result, but for a second at most. Of a move only the first table comes here:
+     * prepare for {@link RoutingTable#afterMove} too. If that table holds commands, it is published already.
+     */
     default CompletableFuture<Void> prepare(RoutingTable next) {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** A table holds from now on. */
+    /** A table holds from now on. Be quick: during a move clients wait. */
     void changed(RoutingTable now);
 }

@@ -1,5 +1,6 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.route.HeldException;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>When its key moves, the old node is told to unblock it. The command's own reply then decides: an element goes to
  * the client, and UNBLOCKED sends the command to the new owner. Closing the connection instead could lose an element.
+ * Each version of a move unblocks all commands in this way, because a blocked connection cannot take its new name.
  */
 final class BlockingCommands {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -51,9 +53,11 @@ final class BlockingCommands {
 
     private final FleetLoop loop;
     private final Planner planner;
+    private final HeldCommands held;
     private final Map<RedisClient, Wait> waits = new LinkedHashMap<>();
 
-    BlockingCommands(FleetLoop loop, Planner planner) {
+    BlockingCommands(FleetLoop loop, Planner planner, HeldCommands held) {
+        this.held = held;
         this.loop = loop;
         this.planner = planner;
     }
@@ -62,14 +66,26 @@ final class BlockingCommands {
         byte[][] words = new byte[request.arguments()][];
         Arrays.setAll(words, i -> ByteBufUtil.getBytes(request.argument(i)));
         client.awaitReplies();
-        send(table, new Command(client, spec, words, pending, loop.nanoTime()), request);
+        Command command = new Command(client, spec, words, pending, loop.nanoTime());
+        try {
+            send(table, command, request);
+        } catch (HeldException wait) {
+            hold(table, command, request);
+        }
+    }
+
+    private void hold(RoutingTable table, Command command, Request request) {
+        held.add(command.client(), table, request, command.pending(), next -> sendWithTimeLeft(next, command));
     }
 
     private void send(RoutingTable table, Command command, Request request) {
         Node node = planner.blockingNode(table, command.spec(), request);
         Wait wait = new Wait(
-                command, request, loop.pool().borrow(node, command.client().protocol()));
+                command, request, table.version(), loop.pool().borrow(node, command.client().protocol()));
         waits.put(command.client(), wait);
+        if (command.spec().name().equals("xread")) {
+            StreamEnds.note(wait.connection, command.words(), wait.keys);
+        }
         wait.connection.send(wait.countedAs(command.spec().kind()));
         if (command.client().hasInputEnded()) {
             inputEnded(command.client());
@@ -89,6 +105,22 @@ final class BlockingCommands {
     }
 
     private void sendAgain(Command command) {
+        RoutingTable table = loop.table();
+        try {
+            sendWithTimeLeft(table, command);
+        } catch (HeldException wait) {
+            Request request = RequestReader.request(ByteBufAllocator.DEFAULT, command.words());
+            hold(table, command, request);
+            request.release();
+        } catch (RefusedException refused) {
+            command.pending().error(refused.error());
+        }
+    }
+
+    private void sendWithTimeLeft(RoutingTable table, Command command) {
+        if (command.client().isClosed()) {
+            return;
+        }
         if (command.client().hasInputEnded()) {
             command.client().end();
             command.pending().complete(Unpooled.EMPTY_BUFFER);
@@ -98,9 +130,7 @@ final class BlockingCommands {
         Request request = RequestReader.request(
                 ByteBufAllocator.DEFAULT, BlockTimeout.shortened(command.spec().name(), command.words(), waited));
         try {
-            send(loop.table(), command, request);
-        } catch (RefusedException refused) {
-            command.pending().error(refused.error());
+            send(table, command, request);
         } finally {
             request.release();
         }
@@ -124,19 +154,20 @@ final class BlockingCommands {
         Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
         for (Wait wait : waits.values()) {
             Node node = wait.connection.node();
+            boolean needsName = now.isMoving() && wait.version < now.version();
             if (!wait.recalled
-                    && !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY))) {
+                    && (needsName || !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY)))) {
                 wait.recalled = true;
                 moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>())
                         .add(wait);
             }
         }
-        moved.values().forEach(atNode -> unblock(atNode, RETRY_NANOS));
+        moved.values().forEach(atNode -> unblock(atNode, FIRST_RETRY_NANOS));
     }
 
     /** Unblocks commands at one node. It tries again until all have ended, because some may not have arrived there yet, or the node may be busy. */
     private void unblock(List<Wait> moved, long retryNanos) {
-        moved.removeIf(wait -> wait.connection.isClosed());
+        moved.removeIf(wait -> wait.ended || wait.connection.isClosed());
         if (moved.isEmpty()) {
             return;
         }
@@ -147,13 +178,14 @@ final class BlockingCommands {
         for (Wait wait : moved) {
             ConnectionId id = wait.connection.id();
             if (id != null) {
-                answers.add(Ask.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
+                wait.unblocking = Ask.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
                         .whenComplete((done, problem) -> {
                             if (problem != null
                                     && !Ask.Failed.of(problem).error().startsWith("BUSY ")) {
                                 wait.connection.abort(); // an error is better than waiting for ever
                             }
-                        }));
+                        });
+                answers.add(wait.unblocking);
             } else if (wait.connection.isReady()) {
                 wait.connection.abort();
             }
@@ -173,12 +205,21 @@ final class BlockingCommands {
         private final NodeConnection connection;
         private final long keptBytes;
 
+        /** Of the table that it was sent by. */
+        private final long version;
+
         /** Whether the node is told to unblock it. */
         private boolean recalled;
 
-        Wait(Command command, Request request, NodeConnection connection) {
+        /** Is done when no UNBLOCK for it is on its way. */
+        private CompletableFuture<?> unblocking = CompletableFuture.completedFuture(null);
+
+        private boolean ended;
+
+        Wait(Command command, Request request, long version, NodeConnection connection) {
             super(command.pending(), request.frame().retainedDuplicate(), false);
             this.command = command;
+            this.version = version;
             this.keys = planner.keysOf(command.spec(), request);
             this.connection = connection;
             this.keptBytes = 2L * request.frame().readableBytes();
@@ -193,16 +234,14 @@ final class BlockingCommands {
         @Override
         protected void answered(ByteBuf reply) {
             waits.remove(command.client());
-            if (recalled) {
-                connection.close(); // a late UNBLOCK must not hit its next user
-            } else {
-                loop.pool().giveBack(connection);
-            }
+            ended = true;
+            // A late UNBLOCK must not hit the connection's next user.
+            CompletableFuture<?> free = unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
             if (recalled
                     && connection.protocol().isError(reply)
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
                 reply.release();
-                sendAgain(command);
+                CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain(command));
             } else {
                 super.answered(reply);
             }
@@ -212,7 +251,18 @@ final class BlockingCommands {
         protected void failed(Failure failure) {
             waits.remove(command.client());
             connection.abort();
-            super.failed(failure);
+            if (failure.kind() == Failure.Kind.UNKNOWN) {
+                super.failed(failure);
+                return;
+            }
+            // It was not sent. Perhaps a move has fenced the node while the connection was opened.
+            loop.loop().execute(() -> {
+                if (!loop.isClosed() && loop.table().version() != version) {
+                    sendAgain(command);
+                } else {
+                    super.failed(failure);
+                }
+            });
         }
     }
 }

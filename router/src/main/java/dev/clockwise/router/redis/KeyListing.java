@@ -1,5 +1,7 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.PendingReply;
@@ -25,21 +27,28 @@ import java.util.concurrent.CompletableFuture;
  * SCAN, KEYS and RANDOMKEY. They show only keys that a GET would find. A node may hold others, left from an earlier
  * topology. Used in one event loop.
  *
- * <p>SCAN walks over one node after another. Its cursor has 63 bits: the node's own cursor, the version, and the node.
+ * <p>SCAN walks over one node after another. Its cursor has 63 bits: the node's own cursor, and a number for the
+ * node. Each topology has its own range of such numbers. A cursor of another topology begins the walk again: keys may have
+ * moved to a node that it has passed. So a scan misses no key, but it may show keys twice.
  */
 final class KeyListing {
 
-    private static final int NODE_BITS = 12;
-    private static final int VERSION_BITS = 9;
+    private static final int NODE_BITS = 21;
     private static final int CURSOR_BITS = 42;
 
     private final Planner planner;
+
+    /** The version for which {@link #firstNumber} was worked out. */
+    private long numbered = -1;
+
+    private int firstNumber;
 
     KeyListing(Planner planner) {
         this.planner = planner;
     }
 
     void scan(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+        Planner.awaitSwitch(table);
         List<Node> nodes = Planner.everyNode(table);
         long cursor;
         try {
@@ -49,13 +58,10 @@ final class KeyListing {
             return;
         }
 
-        int index = (int) (cursor & ((1 << NODE_BITS) - 1));
-        long version = (cursor >>> NODE_BITS) & ((1 << VERSION_BITS) - 1);
-        long here = cursor >>> (NODE_BITS + VERSION_BITS);
-        if (cursor != 0 && (version != versionOf(table) || index >= nodes.size())) {
-            pending.error("ERR invalid cursor: the nodes have changed since it was given; begin again with 0");
-            return;
-        }
+        int place = (int) (cursor & ((1 << NODE_BITS) - 1)) - firstNumber(table);
+        boolean goesOn = place >= 0 && place < nodes.size();
+        int index = goesOn ? place : 0;
+        long here = goesOn ? cursor >>> NODE_BITS : 0;
         ByteBuf frame = request.frame().alloc().ioBuffer();
         RespWriter out = new RespWriter(frame, RespWriter.RESP2).array(request.arguments());
         for (int i = 0; i < request.arguments(); i++) {
@@ -81,7 +87,7 @@ final class KeyListing {
         }
         boolean last = there == 0 && index + 1 == table.active().size();
         long at = there == 0 ? index + 1L : index;
-        long next = last ? 0 : (there << (NODE_BITS + VERSION_BITS)) | (versionOf(table) << NODE_BITS) | at;
+        long next = last ? 0 : (there << NODE_BITS) | (firstNumber(table) + at);
         List<ByteBuf> keys = visible(table, table.active().get(index), elements.get(1));
         return client.writing(out -> {
             out.array(2).blob(Long.toUnsignedString(next)).array(keys.size());
@@ -89,11 +95,19 @@ final class KeyListing {
         });
     }
 
-    private static long versionOf(RoutingTable table) {
-        return table.version() & ((1 << VERSION_BITS) - 1);
+    /** The number of a topology's first node in cursors. It is above 0, and the same in all routers. */
+    private int firstNumber(RoutingTable table) {
+        if (numbered != table.version()) {
+            numbered = table.version();
+            String servers = table.topology().epoch() + " " + table.active().stream().map(MovingKeys::server).toList();
+            long digest = Revision.digest(Ask.bytes(servers));
+            firstNumber = 1 + Math.floorMod(digest, (1 << NODE_BITS) - table.active().size());
+        }
+        return firstNumber;
     }
 
     void keys(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+        Planner.awaitSwitch(table);
         List<Node> nodes = Planner.everyNode(table);
         JoinedReply joined = new JoinedReply(pending, replies -> allVisible(client, table, replies), nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
@@ -125,6 +139,7 @@ final class KeyListing {
 
     /** Draws a key at each node. If all that were drawn are hidden, it searches their nodes: nil must mean "no keys". */
     void randomKey(RedisClient client, RoutingTable table, PendingReply pending) {
+        Planner.awaitSwitch(table);
         List<NodeConnection> nodes =
                 Planner.everyNode(table).stream().map(client::to).toList();
         client.awaitReplies();

@@ -61,7 +61,7 @@ final class LearnedCommands {
     }
 
     private void ask(RoutingTable now) {
-        List<Node> nodes = now.active();
+        List<Node> nodes = now.activeOrJoining();
         asked.retainAll(nodes.stream().map(Endpoint::of).toList());
         for (Node node : nodes) {
             if (asked.add(Endpoint.of(node))) {

@@ -38,10 +38,11 @@ public final class RedisClient extends ClientSession {
         super(commands.loop, commands.clients, commands.admission.rate(), sink);
         this.commands = commands;
         this.requests = new RequestBuffer(commands.admission, limits, this::reserveOrEvict);
-        this.transaction = new Transaction(this, commands.planner);
+        this.transaction = new Transaction(this, commands.planner, commands.held);
     }
 
-    private boolean reserveOrEvict(long bytes) {
+    /** Whether it may hold so many bytes more. If not, it is closed. */
+    boolean reserveOrEvict(long bytes) {
         if (!reserve(bytes)) {
             evict();
         }
@@ -96,6 +97,7 @@ public final class RedisClient extends ClientSession {
         return requests.bytes()
                 + transaction.bytes()
                 + commands.blocking.bytes(this)
+                + commands.held.bytes(this)
                 + subscriptions.bytes()
                 + name.length()
                 + (waiting == null ? 0 : Pieces.weight(waiting.frame()));

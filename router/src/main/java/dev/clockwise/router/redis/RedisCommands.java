@@ -1,5 +1,7 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.fleet.MoveWaits;
+import dev.clockwise.router.route.HeldException;
 import dev.clockwise.Node;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.Clients;
@@ -33,6 +35,7 @@ public final class RedisCommands {
     final Clients<RedisClient> clients;
     final Admission admission;
     final BlockingCommands blocking;
+    final HeldCommands held;
 
     private final Set<RedisClient> here = new LinkedHashSet<>();
     private final LearnedCommands learned;
@@ -47,7 +50,8 @@ public final class RedisCommands {
             LearnedCommands learned,
             Scripts scripts,
             Clients<RedisClient> clients,
-            Admission admission) {
+            Admission admission,
+            MoveWaits waits) {
         this.loop = loop;
         this.planner = planner;
         this.learned = learned;
@@ -55,7 +59,8 @@ public final class RedisCommands {
         this.clients = clients;
         this.admission = admission;
         this.local = new LocalCommands(clients, new Login(admission.users()));
-        this.blocking = new BlockingCommands(loop, planner);
+        this.held = new HeldCommands(loop, waits);
+        this.blocking = new BlockingCommands(loop, planner, held);
         this.listing = new KeyListing(planner);
         this.hub = new SubscriptionHub(loop);
         loop.watch(this::tableChanged);
@@ -64,6 +69,7 @@ public final class RedisCommands {
     private void tableChanged(RoutingTable now) {
         List.copyOf(here).forEach(client -> client.transaction().tableChanged(now));
         blocking.tableChanged(now);
+        held.resumeAll(now);
     }
 
     /** A client has come. {@code limits} bound each of its requests, and {@code sink} takes its replies. */
@@ -82,6 +88,7 @@ public final class RedisCommands {
         here.remove(client);
         clients.remove(client);
         blocking.left(client);
+        held.left(client);
     }
 
     /** Serves a request and releases it. Returns false and leaves it alone if it must wait for the client's earlier replies. */
@@ -110,7 +117,7 @@ public final class RedisCommands {
                 Call call = new RelayedCall(pending, request.frame(), spec.kind() == CommandKind.READ);
                 client.send(client.to(owner), call.countedAs(spec.kind()).markedIf(spec.isScript()));
             } else {
-                dispatch(client, table, spec, request, pending);
+                dispatchOrHold(client, table, spec, request, pending);
             }
         } catch (RefusedException refused) {
             client.transaction().spoil();
@@ -162,6 +169,15 @@ public final class RedisCommands {
         return spec;
     }
 
+    private void dispatchOrHold(
+            RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        try {
+            dispatch(client, table, spec, request, pending);
+        } catch (HeldException wait) {
+            held.add(client, table, request, pending, next -> dispatch(client, next, spec, request, pending));
+        }
+    }
+
     private void dispatch(
             RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
         boolean queued = client.transaction().isOpen() && !LocalCommands.isEnd(spec);
@@ -171,26 +187,33 @@ public final class RedisCommands {
                 send(client, spec, planner.plan(table, spec, request), pending);
             }
             case KEYED, SPLIT, ANY -> send(client, spec, planner.plan(table, spec, request), pending);
-            case EVERY -> {
-                if (spec.name().equals("script|load")) {
-                    scripts.remember(request.argument(2));
-                } else if (spec.name().equals("script|flush")) {
-                    scripts.forgetAll();
-                }
-                switch (spec.name()) {
-                    case "keys" -> listing.keys(client, table, request, pending);
-                    case "randomkey" -> listing.randomKey(client, table, pending);
-                    case "script|kill", "function|kill" ->
-                        kill(client, spec, planner.plan(table, spec, request), pending);
-                    default -> send(client, spec, planner.plan(table, spec, request), pending);
-                }
-            }
+            case EVERY -> atEveryNode(client, table, spec, request, pending);
             case SCAN -> listing.scan(client, table, request, pending);
             case TRANSACTION -> client.transaction().serve(table, spec, request, pending);
             case BLOCKING -> blocking.serve(client, table, spec, request, pending);
             case SUBSCRIBE -> client.subscriptions().serve(hub, table, spec, request, pending);
             case LOCAL -> local.serve(client, spec, request, pending);
             case REFUSED -> throw new RefusedException(spec.refusal());
+        }
+    }
+
+    private void atEveryNode(
+            RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        // These change something: FLUSHALL, SCRIPT LOAD and the like.
+        if (spec.gather() == Gather.FIRST) {
+            Planner.awaitSwitch(table);
+            scripts.follow(client, table, spec, request);
+        }
+        switch (spec.name()) {
+            case "keys" -> listing.keys(client, table, request, pending);
+            case "randomkey" -> listing.randomKey(client, table, pending);
+            case "dbsize" -> {
+                Planner.awaitSwitch(table);
+                KeyCounts.send(client, spec, planner.plan(table, spec, request), pending);
+            }
+            case "info" -> KeyCounts.send(client, spec, planner.plan(table, spec, request), pending);
+            case "script|kill", "function|kill" -> kill(client, spec, planner.plan(table, spec, request), pending);
+            default -> send(client, spec, planner.plan(table, spec, request), pending);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.route.Holds;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
@@ -31,17 +32,19 @@ public final class RedisRouter implements AutoCloseable {
      */
     public RedisRouter(TopologySource source, Environment environment, FleetOptions options, Duration standInLife) {
         StandIns standIns = new StandIns(standInLife, environment.loops().get(0).ticker());
-        policy = standIns;
+        policy = new Holds(standIns);
         fleet = Fleet.start(source, environment, RedisProtocol.RESP2, options, standIns);
         learned = LearnedCommands.learning(fleet.loops().get(0));
         scripts = new Scripts(fleet.loops().get(0), fleet.table());
         fleet.loops().get(0).watch(scripts);
+        fleet.loops().get(0).loop().execute(scripts::start);
+        fleet.loops().get(0).watch(standIns.watcherOfMoves(fleet.loops().get(0), fleet.table()));
     }
 
     /** Makes the part that serves the clients of one event loop. */
     public RedisCommands commands(FleetLoop loop, Admission admission) {
         return new RedisCommands(
-                loop, new Planner(loop, policy, admission.together()), learned, scripts, clients, admission);
+                loop, new Planner(loop, policy, admission.together()), learned, scripts, clients, admission, fleet.waits());
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */

@@ -1,11 +1,13 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.wire.resp.Request;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
-import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.Ask;
@@ -48,7 +50,30 @@ final class Scripts implements TableWatcher {
         this.present = present;
     }
 
-    synchronized void remember(ByteBuf body) {
+    /** A router may start during a move. */
+    void start() {
+        present.joining().forEach(node -> carryUntilDone(present, node));
+    }
+
+    /** A client changes something at every node. If that is a script or function, the nodes that a move brings get it too. */
+    void follow(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
+        if (spec.name().equals("script|load")) {
+            remember(request.argument(2));
+        } else if (spec.name().equals("script|flush")) {
+            forgetAll();
+        } else if (!spec.name().startsWith("function|")) {
+            return;
+        }
+        for (Node node : table.joining()) {
+            // The client's reply does not depend on a node that serves nothing yet.
+            client.to(node).send(new OwnCall(
+                    request.frame().retainedDuplicate(),
+                    reply -> {},
+                    failure -> loop.after(RETRY_NANOS, () -> carryUntilDone(table, node))));
+        }
+    }
+
+    private synchronized void remember(ByteBuf body) {
         if (body.readableBytes() > MOST_BYTES) {
             return;
         }
@@ -64,7 +89,7 @@ final class Scripts implements TableWatcher {
         }
     }
 
-    synchronized void forgetAll() {
+    private synchronized void forgetAll() {
         loaded.clear();
         bytes = 0;
     }
@@ -75,8 +100,10 @@ final class Scripts implements TableWatcher {
 
     @Override
     public CompletableFuture<Void> prepare(RoutingTable next) {
-        return Stages.all(
-                joining(next).stream().map(node -> carry(present, node)).toList());
+        return Stages.all(next.activeOrJoining().stream()
+                .filter(node -> !present.isActive(node))
+                .map(node -> carry(present, node))
+                .toList());
     }
 
     /** Carries again, because clients may have loaded more while the table was on its way. */
@@ -89,16 +116,15 @@ final class Scripts implements TableWatcher {
     }
 
     private List<Node> joining(RoutingTable next) {
-        return next.active().stream().filter(node -> !isActive(node, present)).toList();
+        return next.activeOrJoining().stream().filter(node -> !needsScripts(node)).toList();
     }
 
-    private static boolean isActive(Node node, RoutingTable table) {
-        return Endpoint.of(node).isIn(table.topology())
-                && table.topology().node(node.id()).orElseThrow().isActive();
+    private boolean needsScripts(Node node) {
+        return present.isActive(node) || present.afterMove().isActive(node);
     }
 
     private void carryUntilDone(RoutingTable before, Node node) {
-        if (isActive(node, present) && !loop.isClosed()) {
+        if (needsScripts(node) && !loop.isClosed()) {
             CompletableFuture<?> unused = carry(before, node).whenComplete((done, problem) -> {
                 if (problem != null) {
                     loop.after(RETRY_NANOS, () -> carryUntilDone(before, node));
@@ -126,7 +152,7 @@ final class Scripts implements TableWatcher {
         connection.close();
         return list.thenApply(Scripts::code).exceptionally(problem -> {
             Ask.Failed failed = Ask.Failed.of(problem);
-            if (mayPass(failed) && isActive(from, present)) {
+            if (mayPass(failed) && present.isActive(from)) {
                 throw failed;
             }
             if (!failed.error().startsWith("ERR unknown")) { // Redis 6.2 has no functions

@@ -1,5 +1,8 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.fleet.FleetLoop;
+import java.util.concurrent.CompletableFuture;
+import dev.clockwise.router.route.HeldException;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
@@ -27,29 +30,37 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's WATCH, MULTI and EXEC. They run at the node of the first key, on a borrowed connection. Commands before that
- * key wait here. If the connection breaks or a key moves before EXEC has left, nothing is done. Used in one event loop.
+ * A client's WATCH, MULTI and EXEC. The commands wait here, and leave together at EXEC, on a borrowed connection. So a
+ * transaction goes to the node that has its keys then, and a slow client cannot keep a move waiting. Only WATCH stays at a
+ * node. A watched transaction whose keys move counts as touched. Used in one event loop.
  */
 final class Transaction {
-    /** So many bytes of commands wait here at most. */
-    private static final int MOST_EARLY = 1 << 20;
-
     /** About what remembering a key or a command costs beside its bytes. */
-    private static final int KEY_OVERHEAD = 24;
+    private static final int OVERHEAD = 48;
+
+    private static final String DISCARDED = "EXECABORT Transaction discarded because of previous errors.";
+
+    private record Queued(@SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
 
     private final RedisClient client;
     private final Planner planner;
+    private final HeldCommands held;
 
-    /** Commands that came before the first key. */
-    private final List<byte[]> early = new ArrayList<>();
+    private List<Queued> queued = new ArrayList<>();
 
-    /** All keys that were watched or named, to see whether one moves. */
+    /** All keys that were watched or named. */
     private List<byte[]> keys = new ArrayList<>();
 
     private long bytes;
 
-    /** The connection to the node, from the first key on. */
+    /** The node of these keys; null if there are none, or if the table has changed. */
+    private @Nullable Node node;
+
+    /** The connection that watches, or that is being opened for WATCH or EXEC. */
     private @Nullable NodeConnection pinned;
+
+    /** The latest version under which the watch was good. */
+    private long version;
 
     /** Between MULTI and EXEC. */
     private boolean open;
@@ -59,21 +70,16 @@ final class Transaction {
     /** HELLO has changed the protocol of the connection, so nobody else can use it. */
     private boolean switched;
 
-    /** A script was queued. Its error can hold line ends, and then more bytes follow the reply to EXEC. */
-    private boolean scripted;
-
     /** A command was refused, so EXEC will be refused too. */
     private boolean spoiled;
 
-    /** A key has gone to another node. Nothing more is sent, and EXEC does nothing. */
+    /** A change of the topology has ended the watch, or has parted the keys. EXEC does nothing. */
     private boolean moved;
 
-    /** The error of a command that did not reach the node. Those behind it get it too. */
-    private String lost = "";
-
-    Transaction(RedisClient client, Planner planner) {
+    Transaction(RedisClient client, Planner planner, HeldCommands held) {
         this.client = client;
         this.planner = planner;
+        this.held = held;
     }
 
     boolean isOpen() {
@@ -91,11 +97,25 @@ final class Transaction {
     }
 
     void tableChanged(RoutingTable now) {
+        node = null;
         NodeConnection to = pinned;
-        if (to != null && !keys.stream().allMatch(key -> planner.serves(now, to.node(), key, KeyPolicy.Use.STAY))) {
-            moved = true;
+        if (to == null) {
+            return;
+        }
+        if (watching && !isTouched(now, to)) {
+            version = now.version();
+            to.rename();
+        } else {
+            moved |= watching;
             unpin();
         }
+    }
+
+    /** Versions that this router has skipped may have moved a key away and back. A mover ends connections that are late. */
+    private boolean isTouched(RoutingTable now, NodeConnection to) {
+        return now.version() > version + 1
+                || (now.version() > version && to.isClosed())
+                || !keys.stream().allMatch(key -> planner.serves(now, to.node(), key, KeyPolicy.Use.STAY));
     }
 
     /** Serves a request that belongs to the transaction. The request stays the caller's. */
@@ -104,15 +124,15 @@ final class Transaction {
             switch (spec.name()) {
                 case "multi" -> pending.error("ERR MULTI calls can not be nested");
                 case "watch" -> pending.error("ERR WATCH inside MULTI is not allowed");
-                case "exec" -> exec(request, pending);
-                case "discard" -> cancel(request, pending);
+                case "exec" -> exec(table, pending);
+                case "discard" -> cancel(pending);
                 default -> queue(table, spec, request, pending);
             }
         } else {
             switch (spec.name()) {
                 case "multi" -> multi(pending);
                 case "watch" -> watch(table, spec, request, pending);
-                case "unwatch" -> cancel(request, pending);
+                case "unwatch" -> cancel(pending);
                 default -> pending.error("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
             }
         }
@@ -120,44 +140,39 @@ final class Transaction {
 
     private void multi(PendingReply pending) {
         open = true;
-        if (pinned != null) {
-            tell(pinned, Ask.frame("MULTI"));
-        }
         answer(pending, "OK");
     }
 
     private void watch(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
-        NodeConnection to = moved ? null : pin(table, spec, request);
-        watching = true;
-        if (to == null) {
+        Node at = nodeWith(table, spec, request);
+        if (at == null) {
             answer(pending, "OK");
-        } else {
-            client.awaitReplies();
-            forward(to, CommandKind.KEYLESS, request, pending, false);
+            return;
         }
+        NodeConnection to = connected(at);
+        remember(at, spec, request);
+        watching = true;
+        version = table.version();
+        client.awaitReplies();
+        Call call = new RelayedCall(pending, request.frame().retainedDuplicate(), false) {
+            @Override
+            protected void failed(Failure failure) {
+                to.abort(); // EXEC must not be done without it
+                super.failed(failure);
+            }
+        };
+        client.send(to, call.countedAs(CommandKind.KEYLESS));
     }
 
     /** A command between MULTI and EXEC. */
     private void queue(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
-        if (!lost.isEmpty()) {
-            throw new RefusedException(lost);
-        }
         requireAllowed(spec, request);
-        scripted |= spec.isScript();
-        NodeConnection to = moved ? null : pin(table, spec, request);
-        if (to != null) {
-            forward(to, spec.kind(), request, pending, false);
-            return;
+        remember(nodeWith(table, spec, request), spec, request);
+        bytes += request.frame().readableBytes() + OVERHEAD;
+        if (client.reserveOrEvict(0)) {
+            queued.add(new Queued(ByteBufUtil.getBytes(request.frame()), spec));
+            answer(pending, "QUEUED");
         }
-        if (!moved) {
-            if (bytes + request.frame().readableBytes() > MOST_EARLY) {
-                throw new RefusedException("ERR the commands of a transaction before its first key must have at most "
-                        + MOST_EARLY + " bytes together: name a key first");
-            }
-            bytes += request.frame().readableBytes() + KEY_OVERHEAD;
-            early.add(ByteBufUtil.getBytes(request.frame()));
-        }
-        answer(pending, "QUEUED");
     }
 
     /** A command must need only one node, and must not change the connection: other clients use it later. */
@@ -175,65 +190,152 @@ final class Transaction {
         }
     }
 
-    /** The connection for a command; null while no key was named. */
-    private @Nullable NodeConnection pin(RoutingTable table, CommandSpec spec, Request request) {
-        Node node = planner.transactionNode(table, spec, request, pinned == null ? null : pinned.node());
-        if (node == null) {
-            return null;
+    /** The node of the keys so far; null if there are none, or if EXEC will do nothing. */
+    private @Nullable Node node(RoutingTable table) {
+        if (node == null && !moved && !keys.isEmpty()) {
+            node = planner.transactionNode(table, keys);
+            moved = node == null;
         }
-        for (byte[] key : planner.keysOf(spec, request)) {
-            keys.add(key);
-            bytes += key.length + KEY_OVERHEAD;
-        }
-        return pinned == null ? begin(node) : pinned;
+        return node;
     }
 
-    /** Borrows a connection, and sends what waited here. */
-    private NodeConnection begin(Node node) {
-        NodeConnection to = client.loop().pool().borrow(node, client.protocol());
-        pinned = to;
-        if (open) {
-            tell(to, Ask.frame("MULTI"));
-            early.forEach(frame -> tell(to, Unpooled.wrappedBuffer(frame)));
-            early.clear();
+    /** The same with the keys of one more command. */
+    private @Nullable Node nodeWith(RoutingTable table, CommandSpec spec, Request request) {
+        Node before = node(table);
+        return moved ? null : planner.transactionNode(table, spec, request, before);
+    }
+
+    private void remember(@Nullable Node at, CommandSpec spec, Request request) {
+        node = at;
+        for (byte[] key : planner.keysOf(spec, request)) {
+            keys.add(key);
+            bytes += key.length + OVERHEAD;
+        }
+    }
+
+    /** A connection that is ready or has failed. While it is opened, the request waits here: its keys may move meanwhile. */
+    private NodeConnection connected(Node at) {
+        FleetLoop loop = client.loop();
+        if (pinned == null) {
+            pinned = loop.pool().borrow(at, client.protocol());
+        }
+        NodeConnection to = pinned;
+        if (!to.isReady() && !to.isClosed()) {
+            CompletableFuture<?> unused =
+                    to.connectNow().thenRunAsync(() -> held.resume(client, loop.table()), loop.loop());
+            throw new HeldException();
         }
         return to;
     }
 
-    private void exec(Request request, PendingReply pending) {
+    private void exec(RoutingTable table, PendingReply pending) {
         try {
+            Node at = spoiled ? null : node(table);
             if (spoiled) {
-                pending.error(("EXECABORT Transaction discarded because of previous errors. " + lost).strip());
+                pending.error(DISCARDED);
             } else if (moved && watching) {
                 pending.complete(client.writing(RespWriter::nothingOfArray));
             } else if (moved) {
-                pending.error(
-                        "EXECABORT Transaction discarded because one of its keys moved to another node: nothing was done; send it again");
-            } else if (pinned == null && early.isEmpty()) {
+                pending.error("EXECABORT Transaction discarded because its keys are no longer at one node:"
+                        + " nothing was done; give them the same hash tag");
+            } else if (at != null) {
+                send(connected(at), pending);
+            } else if (queued.isEmpty()) {
                 pending.complete(client.writing(out -> out.array(0)));
             } else {
-                finish(pinned == null ? begin(planner.anyNode()) : pinned, request, pending);
+                Planner.awaitSwitch(table);
+                send(connected(planner.anyNode()), pending);
             }
-        } finally {
-            reset();
-        }
-    }
-
-    /** DISCARD or UNWATCH. */
-    private void cancel(Request request, PendingReply pending) {
-        if (pinned == null) {
-            answer(pending, "OK");
-        } else {
-            finish(pinned, request, pending);
+        } catch (RefusedException refused) {
+            pending.error(DISCARDED + " " + refused.error());
         }
         reset();
     }
 
-    /** Sends the last command. Its reply gives the connection back. */
-    private void finish(NodeConnection to, Request request, PendingReply pending) {
+    /** Sends all from MULTI to EXEC. */
+    private void send(NodeConnection to, PendingReply pending) {
+        List<Queued> commands = queued;
+        Exec exec = new Exec(to, pending, !switched, commands.stream().anyMatch(each -> each.spec().isScript()));
         pinned = null;
+        reset();
+        client.count(); // from here on the connection holds the commands
         client.awaitReplies();
-        forward(to, CommandKind.KEYLESS, request, pending, true);
+        exec.sendBefore(Ask.frame("MULTI"), CommandKind.KEYLESS);
+        for (Queued command : commands) {
+            exec.sendBefore(Unpooled.wrappedBuffer(command.frame()), command.spec().kind());
+        }
+        client.send(to, exec.countedAs(CommandKind.KEYLESS));
+    }
+
+    /** An EXEC on its way. Its reply gives the connection back. */
+    private final class Exec extends RelayedCall {
+        private final NodeConnection to;
+        private final PendingReply pending;
+        private final boolean reusable;
+
+        /** The error of a script can hold line ends, and then more bytes follow the reply. */
+        private final boolean scripted;
+
+        /** The first error of a command before it. The client was told QUEUED, so it hears of the error now. */
+        private String cause = "";
+
+        Exec(NodeConnection to, PendingReply pending, boolean reusable, boolean scripted) {
+            super(pending, Ask.frame("EXEC"), false);
+            this.to = to;
+            this.pending = pending;
+            this.reusable = reusable;
+            this.scripted = scripted;
+        }
+
+        void sendBefore(ByteBuf frame, CommandKind kind) {
+            Call call = new OwnCall(
+                    frame,
+                    reply -> {
+                        if (to.protocol().isError(reply)) {
+                            note(Failure.shown(reply.toString(StandardCharsets.UTF_8).substring(1)));
+                        }
+                    },
+                    failure -> {
+                        note(failure.error());
+                        if (!to.isClosed()) {
+                            to.abort(); // the others must not be done without it
+                        }
+                    });
+            to.send(call.countedAs(kind));
+        }
+
+        private void note(String error) {
+            cause = cause.isEmpty() ? error : cause;
+        }
+
+        @Override
+        protected void answered(ByteBuf reply) {
+            giveBack(to, reusable && !(scripted && mayHoldError(reply)), reply);
+            if (!cause.isEmpty() && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
+                reply.release();
+                pending.error(DISCARDED + " " + cause);
+            } else {
+                super.answered(reply);
+            }
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            to.abort();
+            note(failure.error());
+            pending.error(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + cause);
+        }
+    }
+
+    private static boolean mayHoldError(ByteBuf reply) {
+        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(Ask.bytes("\r\n-")), reply.slice()) >= 0;
+    }
+
+    /** DISCARD or UNWATCH. The reply waits until the connection is back, so that the client's next WATCH can use it. */
+    private void cancel(PendingReply pending) {
+        client.awaitReplies();
+        unpin(() -> answer(pending, "OK"));
+        reset();
     }
 
     /** Nothing is open or watched any more, and what is still queued is not done. */
@@ -244,24 +346,39 @@ final class Transaction {
         spoiled = false;
         moved = false;
         switched = false;
-        scripted = false;
-        lost = "";
-        early.clear();
+        node = null;
+        queued = new ArrayList<>();
         keys = new ArrayList<>();
         bytes = 0;
     }
 
-    /** Ends the transaction at the node, and gives the connection back. */
     private void unpin() {
+        unpin(() -> {});
+    }
+
+    /** Ends the watch at the node, and gives the connection back. */
+    private void unpin(Runnable then) {
         NodeConnection to = pinned;
         pinned = null;
-        if (to != null) {
+        if (to != null && watching) {
             boolean reusable = !switched;
             to.send(new OwnCall(
-                    Ask.frame(open ? "DISCARD" : "UNWATCH"),
-                    reply -> giveBack(to, reusable, reply),
-                    failure -> to.abort()));
+                    Ask.frame("UNWATCH"),
+                    reply -> {
+                        giveBack(to, reusable, reply);
+                        then.run();
+                    },
+                    failure -> {
+                        to.abort();
+                        then.run();
+                    }));
+            to.rename();
+            return;
         }
+        if (to != null) {
+            to.close();
+        }
+        then.run();
     }
 
     private void giveBack(NodeConnection to, boolean reusable, ByteBuf lastReply) {
@@ -273,62 +390,12 @@ final class Transaction {
     }
 
     /** The client speaks another version of RESP from now on. The node that watches for it must do so too. */
-    void speak(int version) {
-        if (pinned != null) {
+    void speak(int protocol) {
+        NodeConnection to = pinned;
+        if (to != null) {
             switched = true;
-            tell(pinned, Ask.frame("HELLO", Integer.toString(version)));
+            to.send(new OwnCall(Ask.frame("HELLO", Integer.toString(protocol)), reply -> {}, failure -> to.abort()));
         }
-    }
-
-    /** Sends a command whose reply the client does not get. */
-    private void tell(NodeConnection to, ByteBuf frame) {
-        Call call = new OwnCall(
-                frame,
-                reply -> {
-                    if (to.protocol().isError(reply) && open && pinned == to) {
-                        spoil();
-                        lost = reply.toString(StandardCharsets.UTF_8)
-                                .substring(1)
-                                .strip();
-                    }
-                },
-                failure -> lose(to, failure));
-        to.send(call.countedAs(CommandKind.KEYLESS));
-    }
-
-    private void forward(NodeConnection to, CommandKind kind, Request request, PendingReply pending, boolean last) {
-        boolean reusable = !switched;
-        boolean withScript = scripted;
-        Call call = new RelayedCall(pending, request.frame().retainedDuplicate(), false) {
-            @Override
-            protected void answered(ByteBuf reply) {
-                if (last) {
-                    giveBack(to, reusable && !(withScript && mayHoldError(reply)), reply);
-                }
-                super.answered(reply);
-            }
-
-            @Override
-            protected void failed(Failure failure) {
-                lose(to, failure);
-                super.failed(failure);
-            }
-        };
-        client.send(to, call.countedAs(kind));
-    }
-
-    private static boolean mayHoldError(ByteBuf reply) {
-        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(Ask.bytes("\r\n-")), reply.slice()) >= 0;
-    }
-
-    /** The node did not get a command. Those behind it must not be done without it. */
-    private void lose(NodeConnection to, Failure failure) {
-        if (open && pinned == to) {
-            pinned = null;
-            spoiled = true;
-            lost = failure.error();
-        }
-        to.abort();
     }
 
     private void answer(PendingReply pending, String word) {
@@ -337,7 +404,7 @@ final class Transaction {
 
     /** The client is gone. */
     void close() {
-        early.clear();
+        queued = new ArrayList<>();
         keys = new ArrayList<>();
         if (pinned != null) {
             pinned.abort();

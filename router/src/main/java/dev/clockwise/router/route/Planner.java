@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one place that gives a key its node. The table says who owns the key, and the {@link KeyPolicy} says who serves it
- * now. A request that cannot be served gets a {@link RefusedException}. Used in one event loop.
+ * now. A request that cannot be served gets a {@link RefusedException}, and one that must wait for a move gets a
+ * {@link HeldException}. Used in one event loop.
  */
 public final class Planner {
     /** What a client gets if no node owns a key. */
@@ -109,6 +110,22 @@ public final class Planner {
         return node;
     }
 
+    /** The node for all keys of a transaction, after the table has changed; null if they are no longer together. */
+    public @Nullable Node transactionNode(RoutingTable table, List<byte[]> named) {
+        List<Route.To> routes = new ArrayList<>(named.size());
+        for (byte[] key : named) {
+            routes.add(served(policy.route(table, require(table.placement().owner(key)), key, KeyPolicy.Use.STAY)));
+        }
+        return areAtOneNode(routes) ? routes.get(0).node() : null;
+    }
+
+    /** Lets a command that may touch any key wait during the switch. */
+    public static void awaitSwitch(RoutingTable table) {
+        if (table.isSwitching()) {
+            throw table.isOverdue() ? new RefusedException(Holds.OVERDUE) : new HeldException();
+        }
+    }
+
     /** Whether this node, at this address, serves a key now. */
     public boolean serves(RoutingTable table, Node node, byte[] key, KeyPolicy.Use use) {
         return !Arrays.equals(key, FENCE)
@@ -164,18 +181,25 @@ public final class Planner {
         if (spec.treatment() == Treatment.CHANNEL) {
             return List.of(new Route.To(require(channelOwner(table, copy(request, keys.argument(0)))), null));
         }
+        if (keys.size() == 0 && spec.isScript()) {
+            awaitSwitch(table);
+        }
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             Node owner = owner(table, request, keys.argument(i));
-            Route route = policy.ownersServe(table)
-                    ? new Route.To(owner, null)
-                    : policy.route(table, owner, copy(request, keys.argument(i)), use);
-            if (route instanceof Route.Refused refused) {
-                throw new RefusedException(refused.error());
-            }
-            routes.add((Route.To) route);
+            routes.add(
+                    policy.ownersServe(table)
+                            ? new Route.To(owner, null)
+                            : served(policy.route(table, owner, copy(request, keys.argument(i)), use)));
         }
         return routes;
+    }
+
+    private static Route.To served(Route route) {
+        if (route instanceof Route.To to) {
+            return to;
+        }
+        throw route instanceof Route.Refused refused ? new RefusedException(refused.error()) : new HeldException();
     }
 
     private Node owner(RoutingTable table, Request request, int argument) {

@@ -22,4 +22,7 @@ public sealed interface Route {
      * @param error what the client gets
      */
     record Refused(String error) implements Route {}
+
+    /** It moves, and the command must wait for the next table. */
+    record Held() implements Route {}
 }

@@ -1,5 +1,11 @@
 package dev.clockwise.router.route;
 
+import dev.clockwise.router.fleet.FleetLoop;
+import org.slf4j.LoggerFactory;
+import dev.clockwise.router.fleet.MovingKeys;
+import org.slf4j.Logger;
+import dev.clockwise.router.fleet.RoutingTable;
+import java.util.LinkedHashMap;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.NodeConnection;
@@ -22,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
  * {@value #MOST_BYTES} bytes; from then on only at which nodes, so that the node must be flushed. Safe for any thread.
  */
 final class StandInWrites {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StandIns.class);
 
     private static final int MOST_KEYS = 1 << 18;
     private static final int MOST_BYTES = 64 << 20;
@@ -95,12 +103,52 @@ final class StandInWrites {
     }
 
     /** Deletes at a stand-in what was written there. */
-    CompletableFuture<Void> forget(NodeConnection connection, Node standIn) {
-        return delete(connection, written(Set.of(standIn.id())));
+    CompletableFuture<Void> forget(FleetLoop loop, Node standIn) {
+        return mustWait(loop.table()) ? later() : delete(loop.to(standIn), written(Set.of(standIn.id())));
+    }
+
+    /** During the switch a mover would not see that a moving key is deleted. */
+    private static boolean mustWait(RoutingTable table) {
+        return table.isSwitching();
+    }
+
+    private static CompletableFuture<Void> later() {
+        return CompletableFuture.failedFuture(new IllegalStateException("a move switches just now"));
+    }
+
+    /** Deletes the keys that have moved at their new owners. A stand-in that owns a key now must not forget it again. */
+    void forgetMoved(FleetLoop loop, MovingKeys moved) {
+        Map<Node, List<byte[]>> byOwner = new LinkedHashMap<>();
+        for (byte[] key : written(allStandIns())) {
+            if (moved.moves(key) && !moved.to(key).isNone()) {
+                byOwner.computeIfAbsent(moved.to(key), any -> new ArrayList<>()).add(key);
+                strike(moved.to(key), key);
+            }
+        }
+        List<CompletableFuture<Void>> deleted = new ArrayList<>();
+        byOwner.forEach((owner, its) -> deleted.add(delete(loop.to(owner), its)));
+        boolean unknown = isOverflown();
+        CompletableFuture<?> unused = Stages.all(deleted).whenComplete((done, problem) -> {
+            if (unknown || problem != null) {
+                LOG.warn("keys have moved while stand-ins served them, and not all could be deleted:"
+                        + " their new owners may serve old values; flush those nodes");
+            }
+        });
+    }
+
+    private synchronized void strike(Node standIn, byte[] key) {
+        Set<ByteBuffer> there = keys.get(standIn.id());
+        if (there != null) {
+            there.remove(ByteBuffer.wrap(key));
+        }
     }
 
     /** Deletes at the node itself what was written anywhere, or all that it has if that is not known. */
-    CompletableFuture<Void> forgetAll(NodeConnection connection) {
+    CompletableFuture<Void> forgetAll(FleetLoop loop, Node node) {
+        if (mustWait(loop.table())) {
+            return later();
+        }
+        NodeConnection connection = loop.to(node);
         boolean flush = isOverflown();
         CompletableFuture<?> deleted =
                 flush ? Ask.send(connection, FLUSHALL) : delete(connection, written(allStandIns()));

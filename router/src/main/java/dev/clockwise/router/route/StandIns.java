@@ -1,5 +1,8 @@
 package dev.clockwise.router.route;
 
+import java.util.concurrent.atomic.AtomicReference;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -82,6 +85,10 @@ public final class StandIns implements KeyPolicy, Readmission {
         if (use == Use.STAY) {
             return refused(owner, "is down, and a transaction or blocking command is not rerouted: nothing was sent");
         }
+        if (table.moves(key)) {
+            // The stand-in may be the node that keeps the copy.
+            return refused(owner, "is down, and a key that moves is not rerouted: nothing was sent");
+        }
         StandInWrites earlier = written.get(owner.id());
         if (earlier != null && earlier.isBarred()) {
             return refused(
@@ -127,6 +134,25 @@ public final class StandIns implements KeyPolicy, Readmission {
                 });
     }
 
+    /**
+     * A move has copied what the owners had, and that is stale for keys that were written at stand-ins. So their new owners
+     * forget them. The watcher belongs to this one loop.
+     */
+    public TableWatcher watcherOfMoves(FleetLoop loop, RoutingTable first) {
+        AtomicReference<RoutingTable> last = new AtomicReference<>(first);
+        return now -> forgetMoved(loop, last.getAndSet(now), now);
+    }
+
+    private void forgetMoved(FleetLoop loop, RoutingTable before, RoutingTable now) {
+        if (written.isEmpty() || before.topology().equals(now.topology())) {
+            return;
+        }
+        if (before.isMoving() || now.version() > before.version() + 1) {
+            MovingKeys moved = MovingKeys.of(before.placement(), now.placement());
+            written.values().forEach(writes -> writes.forgetMoved(loop, moved));
+        }
+    }
+
     @Override
     public CompletionStage<Void> readmit(Fleet fleet, Node node) {
         FleetLoop first = fleet.loops().get(0);
@@ -166,7 +192,7 @@ public final class StandIns implements KeyPolicy, Readmission {
         if (debt == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return debt.forgetAll(first.to(node)).whenComplete((done, problem) -> {
+        return debt.forgetAll(first, node).whenComplete((done, problem) -> {
             if (problem != null) {
                 debts.merge(node.id(), debt, (later, earlier) -> later.plus(earlier, node));
             }
@@ -186,7 +212,7 @@ public final class StandIns implements KeyPolicy, Readmission {
                 .toList();
         return settled(fleet, standIns)
                 .thenComposeAsync(done -> forgetAtStandIns(fleet, writes, standIns), first.loop())
-                .thenComposeAsync(done -> writes.forgetAll(first.to(node)), first.loop())
+                .thenComposeAsync(done -> writes.forgetAll(first, node), first.loop())
                 .thenRun(() -> {
                     if (writes.isForgotten()) {
                         written.remove(node.id(), writes);
@@ -198,7 +224,7 @@ public final class StandIns implements KeyPolicy, Readmission {
     private CompletableFuture<Void> forgetAtStandIns(Fleet fleet, StandInWrites writes, List<Node> standIns) {
         FleetLoop first = fleet.loops().get(0);
         return Stages.all(standIns.stream()
-                        .map(at -> writes.forget(first.to(at), at))
+                        .map(at -> writes.forget(first, at))
                         .toList())
                 .thenComposeAsync(done -> forgetWhereItWasOut(fleet, writes, standIns), first.loop());
     }
@@ -218,7 +244,7 @@ public final class StandIns implements KeyPolicy, Readmission {
                             .wrote(at, key);
                 }
             } else if (writes.hasWritten(at) && !done.contains(at)) {
-                back.add(writes.forget(first.to(at), at));
+                back.add(writes.forget(first, at));
             }
         }
         return Stages.all(back);

@@ -30,6 +30,7 @@ final class Scrape {
         program();
         clients();
         topology();
+        moves();
         nodes();
         calls();
         connections();
@@ -105,6 +106,21 @@ final class Scrape {
                     "document_fingerprint",
                     topology.documentFingerprint().toString());
         });
+    }
+
+    private void moves() {
+        gauge(
+                "clockwise_move_holding",
+                "1 while a move lets commands wait, else 0.",
+                (of, out) -> out.put(flag(of.table().holds())));
+        counter(
+                "clockwise_move_waits",
+                "Commands that have waited for a move.",
+                (of, out) -> out.put(of.cluster().fleet().waits().commands()));
+        gauge(
+                "clockwise_move_longest_wait_seconds",
+                "The longest wait of a command in the present or last move.",
+                (of, out) -> out.put(of.cluster().fleet().waits().longest().toNanos() / 1e9));
     }
 
     private void nodes() {

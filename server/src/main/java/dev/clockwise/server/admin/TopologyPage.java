@@ -31,6 +31,7 @@ final class TopologyPage implements Page {
                         .number("version", revision.version())
                         .number("epoch", topology.epoch())
                         .text("state", revision.state().word())
+                        .number("longestWaitMillis", fleet.waits().longest().toMillis())
                         .text("storeAway", fleet.storeAway())
                         .text("refused", fleet.refusal())
                         .text(

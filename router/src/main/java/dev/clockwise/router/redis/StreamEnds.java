@@ -1,0 +1,33 @@
+package dev.clockwise.router.redis;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.Ask;
+/** The id {@code $} of XREAD means "from now on". If the command is sent again, it must mean the same moment. Stateless. */
+final class StreamEnds {
+    private StreamEnds() {}
+
+    /** Asks for the last id of each stream, just ahead of the XREAD. The answers replace each {@code $} in its words. */
+    static void note(NodeConnection connection, byte[][] words, List<byte[]> streams) {
+        for (int i = 0; i < streams.size(); i++) {
+            int at = words.length - streams.size() + i;
+            if (words[at].length == 1 && words[at][0] == '$') {
+                CompletableFuture<?> unused = Ask.send(
+                                connection,
+                                Ask.bytes("XREVRANGE"),
+                                streams.get(i),
+                                Ask.bytes("+"),
+                                Ask.bytes("-"),
+                                Ask.bytes("COUNT"),
+                                Ask.bytes("1"))
+                        .thenAccept(last -> words[at] = id(((Value.Values) last).values()));
+            }
+        }
+    }
+
+    private static byte[] id(List<Value> entries) {
+        return Ask.bytes(entries.isEmpty() ? "0-0" : ((Value.Values) entries.get(0)).values().get(0).toString());
+    }
+}

@@ -1,0 +1,38 @@
+package dev.clockwise.router.route;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.RoutingTable;
+/**
+ * The key policy for moves. During the switch all commands on moving keys wait: reads too, because another router may have
+ * switched already. While a big key is copied, only its writes wait. Safe for any thread.
+ */
+public final class Holds implements KeyPolicy {
+    static final String OVERDUE = "TRYAGAIN a move holds these keys past its deadline, and this router cannot end it:"
+            + " nothing was done; try again, or run clockwise move --cancel";
+
+    private static final Route HELD = new Route.Held();
+
+    private final KeyPolicy others;
+
+    /** {@code others} answers for the keys that need not wait. */
+    public Holds(KeyPolicy others) {
+        this.others = others;
+    }
+
+    @Override
+    public boolean ownersServe(RoutingTable table) {
+        return !table.holds() && others.ownersServe(table);
+    }
+
+    @Override
+    public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
+        if (mustWait(table, key, use)) {
+            return table.isOverdue() ? new Route.Refused(OVERDUE) : HELD;
+        }
+        return others.route(table, owner, key, use);
+    }
+
+    private static boolean mustWait(RoutingTable table, byte[] key, Use use) {
+        return (table.isSwitching() || (use != Use.READ && table.revision().isHeld(key))) && table.moves(key);
+    }
+}
