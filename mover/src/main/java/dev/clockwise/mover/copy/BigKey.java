@@ -1,0 +1,56 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.Steps.repeatWhile;
+
+import dev.clockwise.mover.line.Line;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A key that would block its server if one command copied it.
+ *
+ * @param key its name
+ * @param type as {@code TYPE} tells it
+ * @param elements its fields, members or entries; 0 for a string
+ * @param bytes about so much memory it takes
+ */
+@SuppressWarnings("ArrayRecordComponent") // nobody changes or compares the array
+public record BigKey(byte[] key, String type, long elements, long bytes) {
+    /** A key with more elements is big. */
+    public static final int ELEMENTS = 2_000;
+
+    /** A key with more bytes is big. */
+    public static final int BYTES = 256 * 1024;
+
+    private static final long NANOS_PER_ELEMENT = 3_000;
+
+    /** The big ones among some keys of a server. It reads no values, and keeps to the default budget. */
+    public static CompletableFuture<List<BigKey>> among(Line line, List<byte[]> keys) {
+        Deque<Key> rest = new ArrayDeque<>(keys.stream().map(Key::new).toList());
+        List<BigKey> big = new ArrayList<>();
+        Server server = new Server(line, new Halt());
+        int micros = Budget.micros(Throttle.DEFAULT);
+        return repeatWhile(() -> !rest.isEmpty(), () -> Reading.sizes(server, Reading.first(rest, Reading.keysIn(micros)), micros)
+                        .thenAccept(readings -> readings.forEach(reading -> {
+                            rest.remove();
+                            if (reading.big() != null) {
+                                big.add(reading.big());
+                            }
+                        })))
+                .thenApply(over -> big);
+    }
+
+    /** About so long its copy takes on a fast network. */
+    public Duration copyTime() {
+        return Copied.estimate(1, bytes).plusNanos(elements * NANOS_PER_ELEMENT);
+    }
+
+    /** Its name for people: one short line. */
+    public String name() {
+        return new Key(key).toString();
+    }
+}

@@ -1,0 +1,34 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.Words.command;
+
+import java.util.zip.CRC32;
+
+/** A sum of the hashes of items. The order of the items makes no difference. It finds accidents, not attacks. */
+final class Digest {
+    private final CRC32 crc = new CRC32();
+    private long sum;
+
+    /** Adds one item, whose parts are like those of a {@linkplain Words#command command}. */
+    void add(Object... parts) {
+        long hash = 0;
+        for (byte[] part : command(parts)) {
+            crc.reset();
+            crc.update(part);
+            hash = mix(hash + ((long) part.length << Integer.SIZE) + crc.getValue());
+        }
+        sum += hash;
+    }
+
+    long sum() {
+        return sum;
+    }
+
+    /** One step of SplitMix64. */
+    static long mix(long value) {
+        long mixed = value + 0x9e3779b97f4a7c15L;
+        mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+        mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
+        return mixed ^ (mixed >>> 31);
+    }
+}

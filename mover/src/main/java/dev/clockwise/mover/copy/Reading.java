@@ -1,0 +1,138 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.Words.bytesOf;
+import static dev.clockwise.mover.copy.Words.listOf;
+import static dev.clockwise.mover.copy.Words.numberOf;
+import static dev.clockwise.mover.copy.Words.word;
+
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a key was at one moment. One script looks at the size and reads the value, so no key can grow big in between.
+ *
+ * @param type as {@code TYPE} tells it, or {@link #GROUPS}
+ * @param expiry in milliseconds of the server's clock; negative for none
+ * @param value the string, or the {@code DUMP}; empty for an absent or big key
+ * @param big its size, if it is big
+ */
+@SuppressWarnings("ArrayRecordComponent") // readings are not compared as a whole
+record Reading(Key key, String type, long expiry, byte[] value, @Nullable BigKey big) {
+    static final String STRING = "string";
+    static final String STREAM = "stream";
+
+    /** A stream that has consumer groups. */
+    static final String GROUPS = "stream with groups";
+
+    private static final int MICROS_PER_KEY = 3;
+    private static final byte[] EMPTY = {};
+
+    /**
+     * Arguments: microseconds of work; 1 to read values, else 0; the most elements and the most bytes of a small key.
+     *
+     * <p>The reply has one item for each key, until the work is used up. A small string without expiry is only its value.
+     * Any other key is {type, expiry, value}. A big key is {type, expiry, elements, bytes}.
+     */
+    private static final byte[] SCRIPT = word("""
+            -- clockwise:read
+            local call, out = redis.call, {}
+            local work, values, mostElements, mostBytes = 0 + ARGV[1], ARGV[2] == '1', 0 + ARGV[3], 0 + ARGV[4]
+            local lengths = {hash = 'HLEN', set = 'SCARD', zset = 'ZCARD', list = 'LLEN', stream = 'XLEN'}
+            local since7 = rawget(redis, 'REDIS_VERSION')
+            for i, key in ipairs(KEYS) do
+              local expiry = call(since7 and 'PEXPIRETIME' or 'PTTL', key)
+              if expiry >= 0 and not since7 then
+                local now = call('TIME')
+                expiry = expiry + now[1] * 1000 + math.floor(now[2] / 1000)
+              end
+              local kind, elements, bytes, value = call('TYPE', key).ok, 0, 0, ''
+              if kind == 'string' then
+                bytes = call('STRLEN', key)
+              elseif kind ~= 'none' then
+                if lengths[kind] then elements = call(lengths[kind], key) end
+                bytes = call('MEMORY', 'USAGE', key, 'SAMPLES', elements > mostElements and '200' or '0')
+                if kind == 'stream' and #call('XINFO', 'GROUPS', key) > 0 then kind = 'stream with groups' end
+                work = work - 4 - math.min(elements, mostElements) / 4
+              end
+              if kind ~= 'none' and (elements > mostElements or bytes > mostBytes) then
+                out[i] = {kind, expiry, elements, bytes}
+              else
+                if values and kind ~= 'none' then
+                  value = call(kind == 'string' and 'GET' or 'DUMP', key)
+                  work = work - bytes / (kind == 'string' and 600 or 200)
+                end
+                out[i] = kind == 'string' and expiry < 0 and value or {kind, expiry, value}
+              end
+              work = work - 3
+              if work <= 0 then break end
+            end
+            return out
+            """.replaceAll("\n +", "\n"));
+
+    /** Reads the first of the keys: as many as fit into the time, and at least one. */
+    static CompletableFuture<List<Reading>> values(Server server, List<Key> keys, int micros) {
+        return read(server, keys, micros, 1, BigKey.BYTES);
+    }
+
+    /** The same without values. */
+    static CompletableFuture<List<Reading>> sizes(Server server, List<Key> keys, int micros) {
+        return read(server, keys, micros, 0, BigKey.BYTES);
+    }
+
+    /** The size of a key. If it exists, it counts as big. */
+    static CompletableFuture<Reading> size(Server server, Key key) {
+        return read(server, List.of(key), 1, 0, -1).thenApply(one -> one.get(0));
+    }
+
+    private static CompletableFuture<List<Reading>> read(Server server, List<Key> keys, int micros, int values, int mostBytes) {
+        return server.ask("EVAL", SCRIPT, keys.size(), keys, micros, values, BigKey.ELEMENTS, mostBytes)
+                .thenApply(reply -> {
+                    List<Reading> readings = new ArrayList<>(keys.size());
+                    for (Value item : listOf(reply)) {
+                        readings.add(of(keys.get(readings.size()), item));
+                    }
+                    return readings;
+                });
+    }
+
+    private static Reading of(Key key, Value item) {
+        if (item instanceof Value.Text text) {
+            return new Reading(key, STRING, -1, text.bytes(), null);
+        }
+        List<Value> parts = listOf(item);
+        String type = parts.get(0).toString();
+        long expiry = numberOf(parts.get(1));
+        if (parts.size() == 3) {
+            return new Reading(key, type, expiry, bytesOf(parts.get(2)), null);
+        }
+        BigKey big = new BigKey(key.bytes(), type.equals(GROUPS) ? STREAM : type, numberOf(parts.get(2)), numberOf(parts.get(3)));
+        return new Reading(key, type, expiry, EMPTY, big);
+    }
+
+    /** At most so many keys can be read in a time. */
+    static int keysIn(int micros) {
+        return 1 + micros / MICROS_PER_KEY;
+    }
+
+    static List<Key> first(Collection<Key> keys, int most) {
+        List<Key> first = new ArrayList<>(most);
+        for (Iterator<Key> each = keys.iterator(); each.hasNext() && first.size() < most; ) {
+            first.add(each.next());
+        }
+        return first;
+    }
+
+    boolean isAbsent() {
+        return type.equals("none");
+    }
+
+    /** The elements of a big key, or the bytes of a big string. */
+    long length() {
+        return big == null ? 0 : type.equals(STRING) ? big.bytes() : big.elements();
+    }
+}

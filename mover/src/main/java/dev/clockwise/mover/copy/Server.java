@@ -1,0 +1,64 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.Words.command;
+import static dev.clockwise.mover.copy.Words.listOf;
+import static dev.clockwise.mover.copy.Words.numberOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.clockwise.mover.line.Line;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.wire.resp.Value;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** A line to a server that is silent after a {@link Halt}. */
+record Server(Line line, Halt halt) {
+
+    /** An error reply is a value. */
+    CompletableFuture<Value> send(byte[][] words) {
+        halt.check();
+        return line.send(words);
+    }
+
+    /** Sends a {@linkplain Words#command command}. An error reply fails the result. */
+    CompletableFuture<Value> ask(Object... parts) {
+        return run(command(parts));
+    }
+
+    CompletableFuture<Value> run(byte[][] words) {
+        byte[] name = words[0];
+        return send(words).thenApply(reply -> {
+            if (reply instanceof Value.Error error) {
+                throw refusal(new String(name, UTF_8), error.text());
+            }
+            return reply;
+        });
+    }
+
+    Stop refusal(String name, String error) {
+        String why = name + " failed at " + this + ": " + error;
+        if (error.startsWith("OOM")) {
+            return new Stop(this + " is out of memory (OOM): raise its maxmemory, or give it a smaller weight");
+        }
+        if (error.contains("DUMP payload version")) {
+            return new Stop(why + "; it needs the Redis version of the old node, or a newer one");
+        }
+        return error.startsWith("BUSY ") || error.startsWith("LOADING") ? Stop.doubt(why) : new Stop(why);
+    }
+
+    /** The server's clock, in milliseconds. */
+    CompletableFuture<Long> time() {
+        return ask("TIME").thenApply(time -> numberOf(listOf(time).get(0)) * 1000 + numberOf(listOf(time).get(1)) / 1000);
+    }
+
+    /** A section of {@code INFO}. */
+    CompletableFuture<Map<String, String>> section(String name) {
+        halt.check();
+        return line.fields(name);
+    }
+
+    @Override
+    public String toString() {
+        return "node " + line.node().quotedId();
+    }
+}

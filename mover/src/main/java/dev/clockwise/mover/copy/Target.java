@@ -1,0 +1,107 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.Steps.sideBySide;
+import static dev.clockwise.mover.copy.Words.command;
+
+import dev.clockwise.Node;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Stop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A server that receives keys. All writes go over one line, so two writes of a key keep their order. */
+final class Target {
+    /** Evictions are looked for after so many bytes. So a full server does not lose much. */
+    private static final long BYTES_BETWEEN_LOOKS = 1 << 20;
+
+    private final Server server;
+    private final Server tracking;
+    private boolean mayEvict;
+    private long evictedBefore;
+    private long evicted;
+    private long bytesSinceLook;
+
+    Target(Nodes nodes, Node node, Halt halt) {
+        this.server = new Server(nodes.line(node), halt);
+        this.tracking = Changes.tracking(nodes, node, halt, key -> {});
+    }
+
+    Server server() {
+        return server;
+    }
+
+    /** Begins to watch for flushes and evictions. Evictions are allowed only if the keys come from caches. */
+    CompletableFuture<Void> watch(boolean fromCaches) {
+        mayEvict = fromCaches;
+        return tracking.ask("CLIENT", "TRACKING", "ON", "OPTIN")
+                .thenCompose(on -> evictions())
+                .thenAccept(count -> evictedBefore = count);
+    }
+
+    /** The commands that make small keys equal to their readings. This server's clock is {@code ahead} milliseconds. */
+    static List<byte[][]> commands(List<Reading> readings, long ahead) {
+        List<byte[][]> commands = new ArrayList<>();
+        List<byte[]> strings = new ArrayList<>(2 * readings.size());
+        List<Key> absent = new ArrayList<>();
+        for (Reading each : readings) {
+            long expiry = each.expiry() < 0 ? 0 : each.expiry() + ahead;
+            if (each.isAbsent()) {
+                absent.add(each.key());
+            } else if (!each.type().equals(Reading.STRING)) {
+                commands.add(command("RESTORE", each.key(), expiry, each.value(), "REPLACE", "ABSTTL"));
+            } else if (expiry != 0) {
+                commands.add(command("SET", each.key(), each.value(), "PXAT", expiry));
+            } else {
+                strings.add(each.key().bytes());
+                strings.add(each.value());
+            }
+        }
+        if (!strings.isEmpty()) {
+            commands.add(command("MSET", strings));
+        }
+        if (!absent.isEmpty()) {
+            commands.add(command("UNLINK", absent));
+        }
+        return commands;
+    }
+
+    CompletableFuture<Void> write(List<byte[][]> commands, long bytes) {
+        CompletableFuture<Void> written = sideBySide(commands, server::run);
+        bytesSinceLook += bytes;
+        if (bytesSinceLook < BYTES_BETWEEN_LOOKS) {
+            return written;
+        }
+        bytesSinceLook = 0;
+        return CompletableFuture.allOf(written, lookForEvictions());
+    }
+
+    /** Fails if the server has lost keys by a flush, a restart, or an eviction that is not allowed. */
+    CompletableFuture<Void> check() {
+        return CompletableFuture.allOf(tracking.ask("PING"), lookForEvictions()).thenRun(server.halt()::check);
+    }
+
+    private CompletableFuture<Void> lookForEvictions() {
+        return evictions().thenAccept(count -> {
+            // CONFIG RESETSTAT sets the counter back.
+            evicted += count < evictedBefore ? count : count - evictedBefore;
+            evictedBefore = count;
+            if (evicted > 0 && !mayEvict) {
+                throw new Stop(server + " is full and has evicted " + evicted + " keys: raise its maxmemory, or give it a smaller weight");
+            }
+        });
+    }
+
+    private CompletableFuture<Long> evictions() {
+        return server.section("stats").thenApply(stats -> Long.parseLong(stats.getOrDefault("evicted_keys", "0")));
+    }
+
+    long evicted() {
+        return evicted;
+    }
+
+    void close() {
+        server.line().close();
+        tracking.line().close();
+    }
+}
