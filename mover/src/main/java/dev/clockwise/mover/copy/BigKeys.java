@@ -113,7 +113,7 @@ final class BigKeys {
     private CompletableFuture<Void> copyPiece(Pieces pieces, Target target) {
         long before = source.bytes();
         return source.spend(budget, pieces::next)
-                .thenCompose(commands -> source.write(target, commands))
+                .thenCompose(commands -> hasChanged(pieces.key) ? done() : source.write(target, commands))
                 .thenCompose(written -> source.pay(0, source.bytes() - before));
     }
 
