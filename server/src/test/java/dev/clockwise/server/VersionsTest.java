@@ -37,7 +37,7 @@ class VersionsTest {
                 Talk client = fleet.talk();
                 Talk direct = two.connect()) {
             fleet.listener().showNameplates();
-            direct.ask("SET clockwise:fence 2");
+            FenceTest.setFence(direct, 2);
             Revision moved = Revision.of(fleet.topology()).then(fleet.topology().with(TestFleet.node('a', two.port())));
             serve(fleet, moved);
             assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");

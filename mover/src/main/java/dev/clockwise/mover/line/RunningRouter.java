@@ -24,10 +24,10 @@ public final class RunningRouter {
     public RunningRouter(Fleet fleet) {
         this.fleet = fleet;
         this.loop = fleet.loops().get(0);
-        this.nodes = new Nodes(loop.loop(), loop::exclusive, () -> {});
+        this.nodes = new Nodes(loop.loop(), (node, spoken) -> loop.exclusive(node, spoken).onlooker(), () -> {});
     }
 
-    /** Its nodes. Lines to them have the router's name and version. */
+    /** Its nodes. Lines to them have the router's name. They pass every fence, so they must not write. */
     public Nodes nodes() {
         return nodes;
     }

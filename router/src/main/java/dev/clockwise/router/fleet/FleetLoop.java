@@ -1,5 +1,7 @@
 package dev.clockwise.router.fleet;
 
+import io.netty.buffer.ByteBuf;
+import dev.clockwise.router.node.Versions;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
@@ -60,6 +62,26 @@ public final class FleetLoop {
 
     private int turn;
     private boolean closed;
+
+    /** Knows where commands go. */
+    public interface Routes {
+        /** Whether a table sends this command to that node, and at once. The frame stays as it is. */
+        boolean lead(RoutingTable table, ByteBuf frame, Node node);
+    }
+
+    private volatile Routes routes = (by, frame, node) -> false;
+
+    private final Versions versions = new Versions() {
+        @Override
+        public long present(Node node) {
+            return versionFor(node);
+        }
+
+        @Override
+        public boolean stillGoesTo(Node node, ByteBuf frame) {
+            return table.version() == versionFor(node) && routes.lead(table, frame, node);
+        }
+    };
 
     FleetLoop(
             Environment environment,
@@ -166,19 +188,19 @@ public final class FleetLoop {
                 return known.get(i);
             }
         }
-        NodeConnection opened = NodeConnection.shared(node, spoken, dialer, this::versionFor, observer);
+        NodeConnection opened = NodeConnection.shared(node, spoken, dialer, versions, observer);
         known.add(opened);
         return opened;
     }
 
     /**
      * The version in the name of a connection: no command goes there by an older table. So it is that of this loop's
-     * table, even if a newer one is published. A joining node gets that of the first table that will have it.
+     * table, even if a newer one is published. A joining node gets that of the first table that will use it.
      */
     private long versionFor(Node node) {
-        if (!coming.isEmpty() && !table.has(Endpoint.of(node))) {
+        if (!coming.isEmpty() && !table.uses(node)) {
             for (RoutingTable next : coming) {
-                if (next.has(Endpoint.of(node))) {
+                if (next.uses(node)) {
                     return next.version();
                 }
             }
@@ -188,7 +210,7 @@ public final class FleetLoop {
 
     /** A new connection for one user, who must close it. It ends when it breaks. */
     public NodeConnection exclusive(Node node, NodeProtocol spoken) {
-        NodeConnection own = NodeConnection.exclusive(node, spoken, dialer, this::versionFor, broken -> {
+        NodeConnection own = NodeConnection.exclusive(node, spoken, dialer, versions, broken -> {
             if (shared.containsKey(Endpoint.of(node))) {
                 to(node).kill(broken);
             }
@@ -196,6 +218,11 @@ public final class FleetLoop {
         exclusive.removeIf(connection -> connection.isClosed() && connection.pending() == 0);
         exclusive.add(own);
         return own;
+    }
+
+    /** Lets waiting commands pass a newer fence if their route still holds. From any thread. */
+    public void routes(Routes known) {
+        routes = known;
     }
 
     /** Exclusive connections to borrow. */

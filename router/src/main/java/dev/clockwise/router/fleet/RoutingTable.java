@@ -135,6 +135,11 @@ public final class RoutingTable {
         return endpoint.isIn(topology) || (moving != null && endpoint.isIn(moving.after().topology()));
     }
 
+    /** Whether commands may go to this node: it owns keys, or will after the move. */
+    boolean uses(Node node) {
+        return isActive(node) || activeNext.stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
+    }
+
     /** Whether this node owns keys at this address. */
     public boolean isActive(Node node) {
         return Endpoint.of(node).isIn(topology)

@@ -26,7 +26,7 @@ final class ConnectionName {
 
     /** The name with this version. The caller sends it. */
     String tell(long version) {
-        if (connection.role() == Role.SUBSCRIBER) {
+        if (connection.role() == Role.ONLOOKER) {
             return dialer.options().name();
         }
         told = version;

@@ -137,7 +137,13 @@ public final class NodeConnection {
     /** From now on somebody hears what the node sends that is no reply; before, that was passed over. */
     public void listen(PushListener listener) {
         pushes = listener;
-        role = role == Role.MOVER ? role : Role.SUBSCRIBER;
+        role = role == Role.MOVER ? role : Role.ONLOOKER;
+    }
+
+    /** Lets this new connection pass every fence. It must never write a key, or read one for a client. */
+    public NodeConnection onlooker() {
+        role = Role.ONLOOKER;
+        return this;
     }
 
     /** Counts this new connection among the {@link Descriptors} of clients. */
@@ -273,7 +279,7 @@ public final class NodeConnection {
     }
 
     boolean mayWrite() {
-        return state == State.READY && role != Role.SUBSCRIBER && protocol != protocol.control();
+        return state == State.READY && role != Role.ONLOOKER && protocol != protocol.control();
     }
 
     @Nullable

@@ -6,6 +6,6 @@ public enum Role {
     ROUTER,
     /** It acts only under its own version. Behind a fence it stops. */
     MOVER,
-    /** It touches no key. So its name has no version, and it passes every fence. */
-    SUBSCRIBER
+    /** It only listens or looks, as a subscription does. So its name has no version, and it passes every fence. */
+    ONLOOKER
 }

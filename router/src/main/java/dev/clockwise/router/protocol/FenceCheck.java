@@ -27,7 +27,7 @@ final class FenceCheck {
         CompletableFuture<?> unused = read(greeting).whenComplete((check, problem) -> {
             if (problem != null) {
                 refuse(greeting, Ask.Failed.of(problem));
-            } else if (greeting.role() == Role.SUBSCRIBER) {
+            } else if (greeting.role() == Role.ONLOOKER) {
                 greeting.accepted();
             } else if (check.isOfThisRun()) {
                 greeting.fencedAt(check.fence);

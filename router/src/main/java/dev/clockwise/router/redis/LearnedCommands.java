@@ -72,7 +72,7 @@ final class LearnedCommands {
 
     /** Asks a node, and later again if it cannot be reached, for as long as the topology has it. */
     private void ask(Node node, int waitSeconds) {
-        NodeConnection connection = loop.exclusive(node, RedisProtocol.RESP2);
+        NodeConnection connection = loop.exclusive(node, RedisProtocol.RESP2).onlooker();
         connection.send(new OwnCall(
                 Ask.frame("COMMAND"),
                 reply -> {

@@ -63,6 +63,7 @@ public final class RedisCommands {
         this.blocking = new BlockingCommands(loop, planner, held);
         this.listing = new KeyListing(planner);
         this.hub = new SubscriptionHub(loop);
+        loop.routes(new OldRoutes(planner, learned));
         loop.watch(this::tableChanged);
     }
 
