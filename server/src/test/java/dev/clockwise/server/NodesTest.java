@@ -35,7 +35,7 @@ class NodesTest {
                 String line = "id=" + (70 + connection) + " addr=10.1.2.3:" + connection + " laddr=x name=test\n";
                 yield command.get(1).equals("INFO") ? "$" + line.length() + "\r\n" + line + "\r\n" : "+OK\r\n";
             }
-            case "GET" -> NULL;
+            case "GET", "GETRANGE" -> NULL;
             case "SET" -> command.get(1).equals("lost") ? null : "+OK\r\n";
             default -> "-ERR unknown\r\n";
         };

@@ -96,7 +96,7 @@ final class TaughtNode implements AutoCloseable {
             came.add(name + " " + request.argument(1).toString(StandardCharsets.US_ASCII));
             return "+FOO\r\n";
         }
-        return name.equals("get") ? "$-1\r\n" : name.equals("client") && request.is(1, "id") ? ":7\r\n" : "+OK\r\n";
+        return name.startsWith("get") ? "$-1\r\n" : name.equals("client") && request.is(1, "id") ? ":7\r\n" : "+OK\r\n";
     }
 
     @Override
