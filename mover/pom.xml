@@ -10,7 +10,7 @@
 
   <artifactId>clockwise-mover</artifactId>
   <name>Clockwise mover</name>
-  <description>Finds and removes keys that lie where their owner is not.</description>
+  <description>Moves keys under traffic, and finds those that lie where their owner is not.</description>
 
   <dependencies>
     <dependency>
@@ -41,6 +41,11 @@
     <dependency>
       <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-test</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,12 +1,12 @@
 package dev.clockwise.mover.audit;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.audit.Audit.Server;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.mover.line.Visit;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.util.HashSet;
 import java.util.List;
@@ -76,24 +76,34 @@ public final class Removal {
             throw new Stop("the topology's state must be plain (was "
                     + revision.state().word() + "), or stray keys may be the copies of a move: wait for its end");
         }
-        if (topology.replicas() > 1) {
-            throw new Stop("the topology has replicas: " + topology.replicas()
-                    + ", so stray keys may be copies: if no client keeps copies, set replicas: 1");
-        }
+        requireNoCopies(topology);
         for (Server server : servers.stream().filter(Server::isActive).toList()) {
             if (server.problem != null) {
                 throw new Stop(name(server)
                         + " could not be read, so other nodes may serve its keys: try again when it answers");
             }
-            if (!server.visit.field("replication", "role").equals("master")) {
-                throw new Stop(name(server)
-                        + " is a replica, so a deletion elsewhere may reach it: give it the address of a primary");
-            }
+            requirePrimary(server.visit.node(), server.visit.field("replication", "role"));
             check(server);
         }
         servers.stream()
                 .filter(server -> !server.isActive() && server.problem == null)
                 .forEach(this::check);
+    }
+
+    /** No key is removed by a topology that keeps copies. This holds for moves too. */
+    public static void requireNoCopies(Topology topology) {
+        if (topology.replicas() > 1) {
+            throw new Stop("the topology has replicas: " + topology.replicas()
+                    + ", so stray keys may be copies: if no client keeps copies, set replicas: 1");
+        }
+    }
+
+    /** No key is removed while an owner is a replica. This holds for moves too. */
+    public static void requirePrimary(Node node, String role) {
+        if (!role.equals("master")) {
+            throw new Stop("node " + node.quotedId()
+                    + " is a replica, so a deletion elsewhere may reach it: give it the address of a primary");
+        }
     }
 
     private void checkSource() {
@@ -105,10 +115,9 @@ public final class Removal {
 
     /** Checks the fence and the routers at a server. Gives the routers. */
     private List<Nameplate> check(Server server) {
-        if (server.visit.ask("GET", Nodes.FENCE) instanceof Value.Text fence
-                && !(fence.toString().matches("[0-9]{1,18}")
-                        && Long.parseLong(fence.toString()) <= revision.version())) {
-            throw new Stop(name(server) + " is fenced at version " + Wording.brief(fence.toString())
+        long fence = server.visit.fence();
+        if (fence > revision.version()) {
+            throw new Stop(name(server) + " is fenced at version " + fence
                     + ", and the topology has version " + revision.version() + ": name the newest one");
         }
         List<Nameplate> plates = Nameplate.in(server.visit.clients());

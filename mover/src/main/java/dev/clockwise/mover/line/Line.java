@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -51,8 +52,7 @@ public final class Line {
         return send(Stream.concat(words.stream().map(Ask::bytes), keys.stream()).toArray(byte[][]::new))
                 .thenApply(reply -> {
                     if (reply instanceof Value.Error error) {
-                        String why = failed(words.get(0), error.text());
-                        throw error.text().matches("(BUSY|LOADING) .*") ? Stop.doubt(why) : new Stop(why);
+                        throw refusal(words.get(0), error.text());
                     }
                     return reply;
                 });
@@ -62,10 +62,7 @@ public final class Line {
     public CompletableFuture<Value> send(byte[]... words) {
         byte[] command = words[0];
         return nodes.inLoop(() -> {
-            if (connection == null) {
-                connection = connector.get();
-            }
-            NodeConnection open = connection;
+            NodeConnection open = connection();
             CompletableFuture<Value> reply = new CompletableFuture<>();
             open.send(new OwnCall(
                     RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(),
@@ -79,6 +76,18 @@ public final class Line {
                     }));
             return reply;
         });
+    }
+
+    private NodeConnection connection() {
+        if (connection == null) {
+            connection = connector.get();
+        }
+        return connection;
+    }
+
+    private Stop refusal(String command, String error) {
+        String why = failed(command, error);
+        return error.matches("(BUSY|LOADING) .*") ? Stop.doubt(why) : new Stop(why);
     }
 
     private String failed(String command, String error) {
@@ -97,6 +106,32 @@ public final class Line {
                 .map(line -> line.split(":", 2))
                 .filter(parts -> parts.length == 2)
                 .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first)));
+    }
+
+    /** The fence of the server; negative if it has no true one. */
+    public CompletableFuture<Long> fence() {
+        return send(Stream.of(Fence.reading()).map(Ask::bytes).toArray(byte[][]::new)).thenApply(reply -> {
+            if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
+                throw refusal("GETRANGE", error.text());
+            }
+            return Fence.versionOf(reply.toString());
+        });
+    }
+
+    /** Raises the fence to a version that was published. It fails if the fence is higher: then this mover was overtaken. */
+    public CompletableFuture<Long> raiseFence(long version) {
+        String what = "raising the fence";
+        return nodes.inLoop(() -> Fence.raise(connection(), version)).handle((fence, problem) -> {
+            if (problem != null) {
+                Ask.Failed failed = Ask.Failed.of(problem);
+                boolean refused = failed.wasAnswered() && problem.getCause() instanceof Ask.Failed;
+                throw refused ? refusal(what, failed.error()) : Stop.doubt(failed(what, failed.error()));
+            }
+            if (fence > version) {
+                throw Stop.doubt(failed(what, "it is at version " + fence + " already"));
+            }
+            return fence;
+        });
     }
 
     Stop noRedis() {

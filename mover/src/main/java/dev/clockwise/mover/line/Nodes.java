@@ -71,7 +71,7 @@ public final class Nodes implements AutoCloseable {
                 environment,
                 loop,
                 new LoopFlush(loop),
-                options.apply(NodeOptions.of(MOVER + version)),
+                options.apply(NodeOptions.of(MOVER + ProcessHandle.current().pid())),
                 new Dialer.Shared(source));
         return new Nodes(
                 loop,
@@ -154,8 +154,7 @@ public final class Nodes implements AutoCloseable {
         };
         return new Line(this, node, () -> {
             NodeConnection connection = connect(node, RedisProtocol.RESP3);
-            // A connection that listens before its greeting is a subscription. Its name would have no version.
-            CompletableFuture<?> unused = connection.connectNow().thenRun(() -> connection.listen(listener));
+            connection.listen(listener);
             return connection;
         });
     }

@@ -101,6 +101,11 @@ public final class Visit implements AutoCloseable {
         return await("INFO", line.field(section, name));
     }
 
+    /** The fence of the node; negative if it has no true one. */
+    public long fence() {
+        return await("GETRANGE", line.fence());
+    }
+
     /** The reply to {@code CLIENT LIST}. */
     public String clients() {
         return ask("CLIENT", "LIST").toString();

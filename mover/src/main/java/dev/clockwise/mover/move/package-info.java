@@ -1,5 +1,9 @@
 /**
- * Carries out a change of the topology under traffic. Begin to read at {@code Move}.
+ * Carries out a change of the topology under traffic. {@code Move} is the protocol, rule by rule: begin to read there.
+ * {@code Mover} is the door: it runs moves until one ends, and gives an {@code Outcome}.
+ *
+ * <p>{@code Document} publishes. {@code Servers} has the lines, {@code Seal} shuts late connections out, {@code Durability}
+ * waits for the disks, and {@code Leftovers} removes old keys. All of them wait through {@code Waits}.
  */
 @NullMarked
 package dev.clockwise.mover.move;

@@ -7,6 +7,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Visit;
+import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
@@ -76,7 +77,7 @@ class AuditTest {
     void aFenceThatRisesWhileItAsksStopsIt() {
         try (Audit audit = walk(topology)) {
             assertThat(audit.removal(() -> true, true)
-                            .run(() -> ask("SET clockwise:fence 2").startsWith("+"))
+                            .run(() -> fence(2))
                             .stopped())
                     .contains("fenced at version 2");
         }
@@ -85,7 +86,7 @@ class AuditTest {
 
     @Test
     void theVersionPassesTheFenceButCopiesOfAMoveStay() {
-        ask("SET clockwise:fence 20");
+        fence(20);
         Revision plain = Revision.of(20, topology);
         for (Revision revision : List.of(plain.thenCopying(topology), plain)) {
             try (Audit audit = Audit.walk(
@@ -159,6 +160,15 @@ class AuditTest {
             assertThat(plain.at(gaining, patience))
                     .as("another router was first")
                     .isEqualTo(unchecked);
+        }
+    }
+
+    private boolean fence(long version) {
+        try {
+            talk.send("SET", Fence.KEY, Fence.text(version, "earlier"));
+            return talk.read()[0] == '+';
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

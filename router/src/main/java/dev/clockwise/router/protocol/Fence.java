@@ -116,7 +116,7 @@ public final class Fence {
     }
 
     /** The command that reads it. A forged value may be huge, so only its beginning is read. */
-    static String[] reading() {
+    public static String[] reading() {
         return new String[] {"GETRANGE", KEY, "0", "99"};
     }
 

@@ -1,0 +1,82 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.mover.line.Line;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.wire.resp.Value;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Brings the copy onto the disks of the takers, if a giver has the original on its disk. */
+final class Durability {
+    /** With {@code appendfsync everysec} a write is on the disk after so long. */
+    private static final Duration SYNC = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    private enum Kind {
+        NONE,
+        SNAPSHOTS,
+        LOG
+    }
+
+    private final Waits waits;
+    private final Tally tally;
+
+    Durability(Job job) {
+        this.waits = job.waits();
+        this.tally = job.tally();
+    }
+
+    void ensure(Servers servers) {
+        if (waits.each(servers.givers(), Durability::kind).stream().allMatch(Kind.NONE::equals)) {
+            return;
+        }
+        tally.step(Step.PERSIST);
+        long start = waits.nanoTime();
+        // One at a time: each snapshot forks, and several takers may share a machine.
+        for (Line taker : servers.takers()) {
+            switch (waits.await(kind(taker))) {
+                case LOG -> waits.pause(SYNC.minus(waits.since(start)));
+                case SNAPSHOTS -> snapshot(taker);
+                case NONE -> tally.note("node " + taker.node().quotedId()
+                        + " shows no persistence, but its keys come from a node that has it: set appendonly or save there");
+            }
+        }
+    }
+
+    private static CompletableFuture<Kind> kind(Line line) {
+        return line.fields("persistence").thenCompose(fields -> switch (fields.getOrDefault("aof_enabled", "")) {
+            case "1" -> CompletableFuture.completedFuture(Kind.LOG);
+            // A managed server may refuse CONFIG. It refuses BGSAVE then too.
+            case "0" -> line.ask("CONFIG", "GET", "save")
+                    .handle((reply, refused) -> String.valueOf(reply).matches(".*[0-9].*") ? Kind.SNAPSHOTS : Kind.NONE);
+            default -> CompletableFuture.completedFuture(Kind.NONE);
+        });
+    }
+
+    /** A snapshot that runs already does not count: it may lack a part of the copy. */
+    private void snapshot(Line taker) {
+        byte[] save = "BGSAVE".getBytes(StandardCharsets.UTF_8);
+        while (waits.await(taker.send(save)) instanceof Value.Error error) {
+            if (!error.text().matches(".*(in progress|child process).*")) {
+                throw unsaved(taker, error.text());
+            }
+            waits.pause(POLL);
+        }
+        while (field(taker, "rdb_bgsave_in_progress").equals("1")) {
+            waits.pause(POLL);
+        }
+        if (!field(taker, "rdb_last_bgsave_status").equals("ok")) {
+            throw unsaved(taker, "BGSAVE failed");
+        }
+    }
+
+    private String field(Line line, String name) {
+        return waits.await(line.field("persistence", name));
+    }
+
+    private static Stop unsaved(Line taker, String why) {
+        return new Stop("node " + taker.node().quotedId() + " could not save the copy (" + why + "): see its log");
+    }
+}

@@ -1,0 +1,181 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Copied;
+import dev.clockwise.mover.copy.Copier;
+import dev.clockwise.mover.line.Sides;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One attempt to move keys: copy ahead, then switch once. The givers alone serve until the switch. At any doubt it throws
+ * {@link Stop}, and the {@link Mover} begins again.
+ */
+final class Move {
+    private static final int MOST_HOLDS = 5;
+    private static final int MOST_PAUSES = 10;
+    private static final Duration BACKOFF = Duration.ofMillis(250);
+
+    private final Document document;
+    private final Waits waits;
+    private final Tally tally;
+    private final Job job;
+    private final Revision begun;
+    private final MovingKeys moving;
+    private final Servers servers;
+    private final Seal seal;
+    private final Copier copier;
+
+    /** The big keys whose writes wait. */
+    private final List<byte[]> paused = new ArrayList<>();
+
+    private Move(Job job, Revision begun, MovingKeys moving, Servers servers) {
+        this.job = job;
+        this.document = job.document();
+        this.waits = job.waits();
+        this.tally = job.tally();
+        this.begun = begun;
+        this.moving = moving;
+        this.servers = servers;
+        this.seal = new Seal(job, servers);
+        this.copier = new Copier(servers.nodes(), moving, servers.sides().givers(), servers.sides().takers(), job.options().throttle());
+    }
+
+    /** M1: takes the document over, and then acts under its own version only. Returns after the switch. */
+    static KnownKeys attempt(Job job, Revision found, MovingKeys moving) {
+        Sides sides = Sides.of(moving);
+        job.tally().step(Step.BEGIN);
+        Revision begun = job.document().publish(found.thenCopying(moving.after().topology()));
+        // The rest comes after the publish, because that ends the hold of the attempt before.
+        job.waits().pause(BACKOFF.multipliedBy((1L << job.tally().attempts()) / 4));
+        try (Servers servers = new Servers(job, begun, sides)) {
+            Move move = new Move(job, begun, moving, servers);
+            try {
+                move.run();
+                return move.copier::keysAt;
+            } finally {
+                move.end();
+            }
+        }
+    }
+
+    private void run() {
+        waits.meanwhile(this::lookAround);
+        servers.requireApart();
+
+        tally.step(Step.CLEAN);
+        seal.againstMovers(begun.version()); // M2
+        cleanTakers(); // M3
+
+        tally.step(Step.COPY);
+        waits.meanwhile(this::tellAndLookAround);
+        waits.await(copier.copy()); // M4
+        tally.step(Step.COMPARE);
+        tally.compared(waits.await(copier.compare()));
+        new Durability(job).ensure(servers);
+        seal.prepareHold(begun.version());
+
+        for (int holds = 1; holds <= MOST_HOLDS; holds++) {
+            catchUp();
+            Duration expected = copier.lastCopyTime();
+            tally.step(Step.HOLD);
+            Revision holding = document.publish(document.own().thenHolding(deadline(expected))); // M5
+            tally.step(Step.SEAL);
+            seal.againstRouters(holding.version(), begun.version()); // M6
+            tally.step(Step.LAST_COPY);
+            CompletableFuture<Boolean> lastCopy = copier.finish(); // M7
+            if (waits.isDoneWithin(lastCopy, expected.plus(graceForLastCopy(holds))) && waits.await(lastCopy)) {
+                tally.step(Step.SWITCH);
+                document.publishSwitch(); // M8. The copier rests, and gets no more work.
+                return;
+            }
+            giveUpHold(lastCopy);
+        }
+        throw new Stop("the last changes did not fit into any of " + MOST_HOLDS + " holds: try again with fewer writes");
+    }
+
+    /** Deletes at the takers what they are to receive. These are the keys that would leave them on the way back. */
+    private void cleanTakers() {
+        AtomicLong deleted = new AtomicLong();
+        servers.sweep(servers.takers(), MovingKeys.of(moving.after(), moving.before()), KnownKeys.NONE, begun, deleted::addAndGet);
+        if (deleted.get() > 0 && tally.attempts() == 1) {
+            tally.note(Wording.plural(deleted.get(), "old value was", "old values were") + " deleted at the new owners");
+        }
+    }
+
+    /** Copies changes until the rest fits into a short hold. Big keys that keep changing are paused for that. */
+    private void catchUp() {
+        waits.await(copier.catchUp());
+        for (int pauses = 0; !copier.restless().isEmpty(); pauses++) {
+            List<BigKey> restless = copier.restless();
+            if (pauses == MOST_PAUSES) {
+                throw new Stop("the big key " + restless.get(0).name() + " still changes after " + MOST_PAUSES
+                        + " pauses: look for a client that writes it without a router");
+            }
+            tally.step(Step.PAUSE);
+            restless.forEach(big -> paused.add(big.key()));
+            pauseFor(restless.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus));
+            seal.awaitHeard(document.own().version(), begun.version());
+            waits.await(copier.copyBig());
+            waits.await(copier.catchUp());
+        }
+    }
+
+    private void pauseFor(Duration time) {
+        document.publish(document.own().thenPausing(paused, deadline(time)));
+    }
+
+    private Instant deadline(Duration work) {
+        return waits.now().plusMillis(work.plus(job.options().longestHold()).toMillis());
+    }
+
+    /** A quarter of a second by default, and more with each hold. */
+    private Duration graceForLastCopy(int holds) {
+        return job.options().longestHold().multipliedBy(holds).dividedBy(12);
+    }
+
+    /** The copy stays good: tracking goes on, and no plain document lets anybody remove it. */
+    private void giveUpHold(CompletableFuture<Boolean> lastCopy) {
+        document.publish(document.own().thenCopying(moving.after().topology()));
+        paused.clear();
+        tally.note("a hold was given up, because the last changes would take too long: it is tried again");
+        try {
+            waits.await(lastCopy);
+        } catch (Stop e) {
+            // Clients write again, so a difference proves nothing.
+            throw Stop.doubt(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void tellAndLookAround() {
+        tally.copied(copier.progress());
+        lookAround();
+    }
+
+    private void lookAround() {
+        Revision own = document.own();
+        document.requireStill(own);
+        servers.keepAlive();
+        Duration reserve = job.options().longestHold();
+        if (!own.held().isEmpty() && waits.now().plus(reserve.dividedBy(2)).isAfter(own.deadline().orElseThrow())) {
+            pauseFor(reserve);
+        }
+    }
+
+    private void end() {
+        copier.close();
+        Copied copied = copier.progress();
+        tally.copied(copied);
+        if (copied.evicted() > 0) {
+            tally.note("the new owners evicted " + Wording.plural(copied.evicted(), "key") + " during the copy: give them more memory");
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.Topology;
+import dev.clockwise.mover.audit.Removal;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.move.Outcome.End;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the topology of a source under traffic, and takes the keys along. It may die at any moment: the next mover begins
+ * anew. Its methods work on the calling thread, one call at a time. Only {@link #stop} is safe for any thread.
+ */
+public final class Mover implements AutoCloseable {
+    private static final int MOST_ATTEMPTS = 5;
+
+    private final TopologySource source;
+    private final MoveOptions options;
+    private final Environment environment;
+    private final Waits waits;
+    private @Nullable EventLoops own;
+
+    /** A mover in an environment that stays the caller's. */
+    public Mover(TopologySource source, MoveOptions options, Environment environment, Waiting waiting) {
+        this.source = source;
+        this.options = options;
+        this.environment = environment;
+        this.waits = new Waits(environment, waiting);
+    }
+
+    /** A mover with an event loop of its own. The source stays the caller's. */
+    public static Mover open(TopologySource source, MoveOptions options) {
+        EventLoops loops = EventLoops.start("clockwise-mover", 1);
+        Mover mover = new Mover(source, options, loops, CompletableFuture::join);
+        mover.own = loops;
+        return mover;
+    }
+
+    /**
+     * Moves the keys, and removes them at their old servers. It takes over from a move that is under way. If the source
+     * serves {@code after} already, it only finishes the removal.
+     *
+     * @param before what the source must still serve
+     * @throws IllegalArgumentException if a node has no Redis address
+     */
+    public Outcome move(Topology before, Topology after) {
+        MovingKeys moving = MovingKeys.of(before, after);
+        return run(job -> {
+            Removal.requireNoCopies(before);
+            Removal.requireNoCopies(after);
+            Revision found = job.document().read();
+            if (LastMove.same(found.topology(), after)) {
+                return end(job, End.MOVED, clear(job, found));
+            }
+            if (!LastMove.same(found.topology(), before)) {
+                return end(job, End.FAILED, job.document().changed(found) + ": plan the move again; nothing was changed");
+            }
+            if (found.next().filter(next -> LastMove.same(next, after)).isEmpty()) {
+                Optional.ofNullable(clear(job, found)).ifPresent(problem -> job.tally().note("of the move before, " + problem));
+            }
+            return attempts(job, moving);
+        });
+    }
+
+    /** Ends the move that is under way, and removes its copies. Without one, it finishes the removal after the last. */
+    public Outcome cancel() {
+        return run(job -> end(job, End.CANCELLED, clear(job, job.document().read())));
+    }
+
+    /**
+     * Cancels the move soon, and removes its copies. A second call ends that removal too. After the switch it is too late to
+     * cancel: then it ends the removal of the originals. It does not wait.
+     */
+    public void stop() {
+        waits.stop();
+    }
+
+    private Outcome run(Function<Job, Outcome> work) {
+        Job job = Job.of(source, environment, options, waits);
+        try {
+            return work.apply(job);
+        } catch (Stop e) {
+            String state = job.document().isSwitchUnclear()
+                    ? "it is unknown whether the switch has happened: run the move again; no key is lost either way"
+                    : job.document().isUntouched()
+                            ? "nothing was changed"
+                            : "the old owners serve: run the move again, or cancel it";
+            return end(job, End.FAILED, e.getMessage() + "; " + state);
+        }
+    }
+
+    /** Each round reads what has become of the document. Then it ends, cancels, or makes an attempt. */
+    private Outcome attempts(Job job, MovingKeys moving) {
+        Topology before = moving.before().topology();
+        Topology after = moving.after().topology();
+        Document document = job.document();
+        KnownKeys moved = KnownKeys.NONE;
+        Stop problem = null;
+        for (int round = 0; ; round++) {
+            Revision found = document.read();
+            try {
+                if (document.hasSwitched(found)) {
+                    break;
+                }
+                if (document.isTakenAway(found) || !LastMove.same(found.topology(), before)) {
+                    return giveWay(job, found, before, after);
+                }
+                if (waits.isStopped()) {
+                    return end(job, End.CANCELLED, giveUp(job, found, after));
+                }
+                if (problem != null && (!problem.isDoubt() || round >= MOST_ATTEMPTS)) {
+                    Optional.ofNullable(giveUp(job, found, after)).ifPresent(job.tally()::note);
+                    return end(job, End.FAILED, problem.getMessage() + "; the old owners serve all keys");
+                }
+                if (problem != null) {
+                    job.tally().note("the copy begins again: " + problem.getMessage());
+                }
+                moved = Move.attempt(job, found, moving);
+                break;
+            } catch (RuntimeException e) {
+                if (problem == null || problem.isDoubt()) {
+                    problem = asStop(e);
+                }
+                if (round == 2 * MOST_ATTEMPTS) {
+                    throw problem;
+                }
+            }
+        }
+        KnownKeys originals = moved;
+        return end(job, End.MOVED, removal(() -> new Leftovers(job).remove(before, after, originals))); // M9
+    }
+
+    private Outcome giveWay(Job job, Revision found, Topology before, Topology after) {
+        String changed = job.document().changed(found);
+        if (!Leftovers.serves(found, before)) {
+            return end(job, End.OVERTAKEN, changed + ", so this move has ended; no key is lost");
+        }
+        job.tally().note(changed + ", which cancels the move");
+        return end(job, End.CANCELLED, giveUp(job, found, after));
+    }
+
+    /** Ends this mover's own move. Gives why leftovers remain, or null. */
+    private @Nullable String giveUp(Job job, Revision found, Topology target) {
+        return job.document().isUntouched() || job.tally().attempts() == 0 ? null : abandon(job, found, target);
+    }
+
+    /** Ends the move of another, and removes what the last move has left. Gives why leftovers remain, or null. */
+    private @Nullable String clear(Job job, Revision found) {
+        return found.next().isPresent()
+                ? abandon(job, found, found.next().get())
+                : removal(() -> new Leftovers(job).finishEarlier(found));
+    }
+
+    private @Nullable String abandon(Job job, Revision found, Topology target) {
+        if (found.state() != Revision.State.PLAIN) {
+            job.tally().step(Step.CANCEL);
+            job.document().publish(found.then(found.topology()));
+        }
+        return removal(() -> waits.despiteOneStop(() -> new Leftovers(job).remove(target, found.topology(), KnownKeys.NONE)));
+    }
+
+    private static @Nullable String removal(Runnable work) {
+        try {
+            work.run();
+            return null;
+        } catch (RuntimeException e) {
+            return "keys may be left at servers that do not own them, where they only take memory: " + asStop(e).getMessage();
+        }
+    }
+
+    /** Even a fault of this program must not leave a hold behind. */
+    private static Stop asStop(RuntimeException problem) {
+        return problem instanceof Stop stop ? stop : new Stop(problem.toString(), problem);
+    }
+
+    private Outcome end(Job job, End end, @Nullable String problem) {
+        return job.tally().outcome(end, problem, source.current());
+    }
+
+    @Override
+    public void close() {
+        if (own != null) {
+            own.close();
+        }
+    }
+}

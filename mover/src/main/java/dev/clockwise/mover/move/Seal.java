@@ -1,0 +1,142 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.mover.line.Line;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Shuts out the connections that act under an older version: first the fence, then the list, then the kills. */
+final class Seal {
+    /** Subscriptions and nameplates have other names. They carry no keys. */
+    private static final Pattern NAMED = Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,18}) ", Pattern.MULTILINE);
+
+    private final Servers servers;
+    private final Document document;
+    private final Waits waits;
+    private final Tally tally;
+    private final MoveOptions options;
+
+    /** A connection of a router or a mover, as the server of {@code line} lists it. */
+    private record Client(Line line, String id, String name, long version) {
+        boolean isRouter() {
+            return !name.startsWith(Nodes.MOVER);
+        }
+    }
+
+    Seal(Job job, Servers servers) {
+        this.servers = servers;
+        this.document = job.document();
+        this.waits = job.waits();
+        this.tally = job.tally();
+        this.options = job.options();
+    }
+
+    /** M2. */
+    void againstMovers(long version) {
+        raiseFences(servers.takers(), version);
+        kill(list(servers.takers()), client -> !client.isRouter() && client.version() < version);
+    }
+
+    /** M6. It does not wait for the routers that have not even reached the version {@code begun}. */
+    void againstRouters(long version, long begun) {
+        long start = waits.nanoTime();
+        Predicate<List<Client>> confirmed = routers -> allConfirm(routers, version, begun);
+        awaitRouters(options.patience(), confirmed);
+        raiseFences(servers.all(), version);
+        // A new connection may have slipped in before the fence. It gets the rest of the time.
+        List<Client> routers = awaitRouters(options.patience().minus(waits.since(start)), confirmed);
+        for (String router : kill(routers, client -> client.version() < version)) {
+            tally.note("router " + router + " did not confirm the hold in time, so its late connections were closed");
+        }
+    }
+
+    private static boolean allConfirm(List<Client> routers, long version, long begun) {
+        Set<String> absent = behind(routers, begun);
+        for (Client each : routers) {
+            if (each.version() < version && !absent.contains(each.name())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Waits some time until each router that has reached {@code begun} has heard of a later version too. */
+    void awaitHeard(long version, long begun) {
+        awaitRouters(options.patience(), routers -> behind(routers, begun).containsAll(behind(routers, version)));
+    }
+
+    /**
+     * Waits until the routers are prepared for the move, and tells of those that do not follow. It also gives each server a
+     * fence, because the first one needs the store, and that would make the hold longer.
+     */
+    void prepareHold(long begun) {
+        List<Client> last = awaitRouters(options.longestHold(), routers -> behind(routers, begun).isEmpty());
+        for (String router : behind(last, begun)) {
+            tally.note("router " + router + " has not followed to version " + begun + ", and is shut out until it does:"
+                    + " it is stopped, cannot reach the store, or follows another copy of the file");
+        }
+        raiseFences(servers.all(), begun);
+    }
+
+    /** The routers that have no connection of this version. */
+    private static Set<String> behind(List<Client> routers, long version) {
+        Set<String> names = new TreeSet<>();
+        routers.forEach(each -> names.add(each.name()));
+        routers.stream().filter(each -> each.version() >= version).forEach(each -> names.remove(each.name()));
+        return names;
+    }
+
+    /** Lists the connections of routers until they are as wanted, or the time is over. It asks less often as time passes. */
+    private List<Client> awaitRouters(Duration patience, Predicate<List<Client>> wanted) {
+        long start = waits.nanoTime();
+        while (true) {
+            List<Client> routers = list(servers.all()).stream().filter(Client::isRouter).toList();
+            routers.forEach(this::requireSameDocument);
+            if (wanted.test(routers) || waits.since(start).compareTo(patience) >= 0) {
+                return routers;
+            }
+            waits.pause(waits.since(start).dividedBy(8).plusNanos(500_000));
+        }
+    }
+
+    private void raiseFences(List<Line> lines, long version) {
+        waits.each(lines, line -> line.raiseFence(version));
+    }
+
+    /** Gives the names of those that it has killed. */
+    private Set<String> kill(List<Client> clients, Predicate<Client> late) {
+        List<Client> doomed = clients.stream().filter(late).toList();
+        waits.each(doomed, client -> client.line().ask("CLIENT", "KILL", "ID", client.id()));
+        return doomed.stream().map(Client::name).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** A router that is ahead of the store would seem to confirm every hold. */
+    private void requireSameDocument(Client router) {
+        if (router.version() > document.own().version()) {
+            document.read();
+            document.requireStill(document.own());
+            throw new Stop("router " + router.name() + " has version " + router.version()
+                    + ", so it follows another document: give all routers one source");
+        }
+    }
+
+    private List<Client> list(List<Line> lines) {
+        List<Value> lists = waits.each(lines, line -> line.ask("CLIENT", "LIST"));
+        List<Client> clients = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            for (Matcher found = NAMED.matcher(lists.get(i).toString()); found.find(); ) {
+                clients.add(new Client(lines.get(i), found.group(1), found.group(2), Long.parseLong(found.group(3))));
+            }
+        }
+        return clients;
+    }
+}
