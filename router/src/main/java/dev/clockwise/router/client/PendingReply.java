@@ -92,8 +92,8 @@ public final class PendingReply {
         }
     }
 
-    /** Something lets go of what is to become the reply, if the client leaves before. */
-    void whenDropped(Runnable action) {
+    /** Something lets go of what is to become the reply, if the client leaves before or the request is postponed. */
+    public void whenDropped(Runnable action) {
         drop = action;
     }
 

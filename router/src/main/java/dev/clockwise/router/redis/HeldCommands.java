@@ -37,6 +37,7 @@ final class HeldCommands {
         if (!client.isClosed()) {
             request.frame().retain();
             held.put(client, new Held(request, pending, again, loop.nanoTime(), table.holds()));
+            pending.whenDropped(() -> left(client)); // a postponed read comes here again
             client.awaitReplies();
         }
     }
