@@ -79,7 +79,7 @@ final class Seal {
      * fence, because the first one needs the store, and that would make the hold longer.
      */
     void prepareHold(long begun) {
-        List<Client> last = awaitRouters(options.longestHold(), routers -> behind(routers, begun).isEmpty());
+        List<Client> last = awaitRouters(options.patience().multipliedBy(3), routers -> behind(routers, begun).isEmpty());
         for (String router : behind(last, begun)) {
             tally.note("router " + router + " has not followed to version " + begun + ", and is shut out until it does:"
                     + " it is stopped, cannot reach the store, or follows another copy of the file");

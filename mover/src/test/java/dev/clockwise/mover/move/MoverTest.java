@@ -1,0 +1,407 @@
+package dev.clockwise.mover.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.move.Outcome.End;
+import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.placement.RendezvousRule;
+import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.router.Router;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.Store;
+import dev.clockwise.wire.resp.Value;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Moves on real servers. Servers a and b begin with 300 keys, and c is empty. Faults strike just before a step. */
+@Tag("every-redis")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MoverTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final List<String> KEYS = IntStream.range(0, 300).mapToObj(i -> "k" + i).toList();
+
+    private final List<RedisServer> servers = new ArrayList<>();
+    private final Map<String, Talk> talks = new LinkedHashMap<>();
+    private final Node a = start("a");
+    private final Node b = start("b");
+    private final Node c = start("c");
+    private final Topology two = Topology.of(a, b);
+    private final Topology three = two.plus(c);
+    private final Map<Step, Consumer<Mover>> faults = new LinkedHashMap<>();
+    private TopologySource source = new FixedTopologySource(two);
+    private Duration patience = LONG;
+
+    /** The death of a mover. It publishes nothing more. */
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    MoverTest() throws Exception {}
+
+    private Node start(String id) throws Exception {
+        RedisServer server = RedisServer.start();
+        Node node = Node.of(id).withAddress("127.0.0.1:" + server.port());
+        servers.add(server);
+        talks.put(Nodes.place(node), server.connect());
+        return node;
+    }
+
+    @BeforeEach
+    void fill(@TempDir Path folder) throws IOException {
+        faults.clear();
+        patience = LONG;
+        for (Talk talk : talks.values()) {
+            talk.send("CONFIG", "SET", "save", "");
+            talk.read();
+            talk.ask("FLUSHALL");
+        }
+        for (Node node : two.nodes()) {
+            ask(node, "MSET " + String.join(" value ", keysOf(two, node)) + " value");
+        }
+        follow(folder.resolve("topology.yaml").toString());
+    }
+
+    @AfterEach
+    void close() {
+        source.close();
+        assertThat(faults).as("faults that never struck").isEmpty();
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        for (Talk talk : talks.values()) {
+            talk.close();
+        }
+        servers.forEach(RedisServer::close);
+    }
+
+    @Test
+    void aNodeJoinsAndLeavesUnderWrites() {
+        List<String> counters = KEYS.stream().limit(40).map(key -> "n" + key).toList();
+        underWrites(counters.stream().map(key -> "INCR " + key).toList(), () -> {
+            Outcome joined = assertEnds(End.MOVED, move(three));
+            assertThat(joined.removed()).isEqualTo(joined.keys()).isPositive();
+            assertThat(joined.hold()).isPositive();
+            assertEnds(End.MOVED, move(LastMove.in(source).orElseThrow().before()));
+        });
+        two.nodes().forEach(node -> ask(node, "DEL " + String.join(" ", counters)));
+        assertServes(two);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"zk", "etcd"})
+    void soItDoesInAStore(String scheme) throws Exception {
+        try (Ensemble ensemble = Ensemble.start(scheme, 1)) {
+            follow(ensemble.name("/site"));
+            aNodeJoinsAndLeavesUnderWrites();
+            source.close();
+        }
+    }
+
+    @Test
+    void aBigKeyThatChangesAtTheLastMomentIsPausedAndTheCopyIsKept() {
+        String big = unusedKey(a, c);
+        ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        faults.put(Step.SEAL, mover -> ask(a, "HSET " + big + " late 1"));
+        Outcome outcome = assertEnds(End.MOVED, move(three));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was given up"));
+        assertThat(outcome.attempts()).isOne();
+        assertThat(ask(c, "HLEN " + big)).isEqualTo(":50001\r\n");
+
+        underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEnds(End.MOVED, move(two)));
+    }
+
+    @Test
+    void otherRulesAndOtherMachinesAreMovesToo() {
+        Topology slots = two.withRule(SlotsRule.NATIVE);
+        Topology swapped = slots.with(a.withAddress(b.address())).with(b.withAddress(a.address()));
+        for (Topology next : List.of(
+                two.withRule(ModuloRule.NATIVE), slots, swapped, swapped.with(b.withAddress(c.address())), three.withRule(RendezvousRule.NATIVE))) {
+            assertEnds(End.MOVED, move(next));
+            assertServes(next);
+        }
+    }
+
+    @Test
+    void straysAreNotCopiedAndDoNotComeToLife() {
+        String stray = unusedKey(a, c);
+        ask(b, "SET " + stray + " old");
+        ask(c, "SET " + stray + " old");
+        assertEnds(End.MOVED, move(three));
+        assertThat(ask(b, "DEL " + stray)).as("it may be an only copy").isEqualTo(":1\r\n");
+        assertServes(three);
+    }
+
+    @Test
+    void oneServerUnderTwoNamesLosesNothing() throws IOException {
+        try (FaultProxy alias = FaultProxy.start(servers.get(0).port())) {
+            assertThat(move(two.with(a.withAddress("127.0.0.1:" + alias.port()))).problem()).contains("are one server");
+        }
+        assertServes(two);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BEGIN", "CLEAN", "COMPARE", "SEAL", "SWITCH"})
+    void aStopLeavesAllAsItWas(Step step) {
+        faults.put(step, Mover::stop);
+        assertEnds(End.CANCELLED, move(three));
+        assertServes(two);
+        assertThat(LastMove.in(source)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COMPARE", "SWITCH", "REMOVE"})
+    void theNextMoverEndsTheWorkOfADeadOne(Step step) {
+        Topology replaced = two.with(b.withAddress(c.address()));
+        die(step, replaced);
+        assertEnds(End.MOVED, move(replaced));
+        assertServes(replaced);
+
+        ask(b, "SET " + keysOf(two, b).get(0) + " other");
+        assertThat(run(source, Mover::cancel).removed()).as("b has another use now").isZero();
+    }
+
+    @Test
+    void copiesForAnotherTargetAreRemoved() {
+        die(Step.SWITCH, three);
+        assertEnds(End.MOVED, move(two.minus("b")));
+        assertServes(two.minus("b"));
+    }
+
+    @Test
+    void theOriginalsStayIfTheTargetIsAppliedWithoutAMove() {
+        faults.put(Step.COPY, mover -> publish(three, "apply"));
+        assertThat(move(three).end()).isEqualTo(End.OVERTAKEN);
+        assertThat(move(three).removed()).isZero();
+    }
+
+    @Test
+    void aRollbackEndsTheRemoval() {
+        faults.put(Step.REMOVE, mover -> publish(two, "rollback"));
+        Outcome outcome = move(three);
+        assertThat(outcome.problem()).contains("rollback");
+        assertThat(outcome.removed()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CLEAN", "SWITCH"})
+    void anOvertakenMoverGivesWay(Step step) {
+        faults.put(step, mover -> assertEnds(End.MOVED, move(three)));
+        assertThat(move(three).end()).isEqualTo(End.OVERTAKEN);
+        assertServes(three);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"router: the hold is past its deadline, MOVED", "clockwise move --cancel, CANCELLED"})
+    void itBeginsAgainAfterADeadlineButNotAfterACancel(String command, End end) {
+        faults.put(Step.SWITCH, mover -> publish(two, command));
+        assertEnds(end, move(three));
+        assertServes(end == End.MOVED ? three : two);
+    }
+
+    @Test
+    void itBeginsAgainAfterAFlush() {
+        faults.put(Step.LAST_COPY, mover -> ask(c, "FLUSHALL"));
+        assertThat(assertEnds(End.MOVED, move(three)).attempts()).isEqualTo(2);
+        assertServes(three);
+    }
+
+    @Test
+    void itDoesNotBeginAgainForEver() {
+        Outcome outcome = move(two.plus(c.withAddress("127.0.0.1:1")));
+        assertThat(outcome.end()).isEqualTo(End.FAILED);
+        assertThat(outcome.attempts()).isEqualTo(5);
+        assertServes(two);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COPYING, NOW, 2", "COPYING, LATE, 3", "HOLDING, NOW, 1", "PLAIN, NOW, 1", "PLAIN, LATE, 2", "PLAIN, NEVER, 2"})
+    void aPublishWithoutAnAnswerIsSettled(Revision.State state, UnclearSource.Arrival arrival, int attempts) {
+        Outcome outcome = run(new UnclearSource(source, state, arrival), mover -> mover.move(two, three));
+        assertThat(assertEnds(End.MOVED, outcome).attempts()).isEqualTo(attempts);
+        assertServes(three);
+    }
+
+    @Test
+    void lateRoutersAndMoversAreKilledAndOthersStay() throws IOException {
+        patience = Duration.ofMillis(10);
+        try (Talk stopped = named(0, "stopped/0123abcd,version:0");
+                Talk earlier = named(2, Nodes.MOVER + "7/0123abcd,version:0");
+                Talk plate = named(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
+                Talk subscriber = named(0, "stopped/0123abcd")) {
+            assertThat(assertEnds(End.MOVED, move(three)).notes()).anyMatch(note -> note.contains("stopped/0123abcd has not followed"));
+            assertThat(stopped.isClosed()).isTrue();
+            assertThat(earlier.isClosed()).isTrue();
+            assertThat(plate.ask("PING") + subscriber.ask("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
+        }
+    }
+
+    @Test
+    void aRouterThatIsAheadConfirmsNothing() throws IOException {
+        try (Talk foreign = named(0, "foreign/0123abcd,version:99")) {
+            assertThat(move(three).problem()).contains("follows another document");
+            foreign.ask("CLIENT SETNAME gone");
+        }
+        assertServes(two);
+    }
+
+    @Test
+    void theCopyIsSavedBeforeTheHold() throws IOException {
+        for (Talk talk : talks.values()) {
+            talk.send("CONFIG", "SET", "save", "3600 1");
+            talk.read();
+        }
+        // Only the fence is written after the snapshot.
+        faults.put(Step.HOLD, mover -> assertThat(ask(c, "INFO persistence")).containsPattern("since_last_save:[01]\r"));
+        assertEnds(End.MOVED, move(three));
+    }
+
+    /** Repeats commands that count through a router. Each reply must be the next number. */
+    private void underWrites(List<String> commands, Runnable work) {
+        try (Router router = Router.connect(source, FleetOptions.of(patient(NodeOptions.of("test"))))) {
+            AtomicLong rounds = new AtomicLong();
+            Runnable round = () -> {
+                List<CompletableFuture<Value>> replies = commands.stream().map(line -> router.send(Talk.words(line))).toList();
+                assertThat(replies).map(CompletableFuture::join).containsOnly(new Value.Number(rounds.incrementAndGet()));
+            };
+            round.run();
+            CompletableFuture<Void> done = CompletableFuture.runAsync(work, task -> new Thread(task).start());
+            try {
+                while (!done.isDone()) {
+                    round.run();
+                }
+            } finally {
+                done.join();
+            }
+            round.run();
+        }
+    }
+
+    private static NodeOptions patient(NodeOptions options) {
+        return options.withConnectTimeout(LONG).withReplyTimeout(LONG);
+    }
+
+    private void follow(String name) {
+        source.close();
+        try (Store store = Stores.open(name)) {
+            StoreSource.create(store, Revision.of(two), "test", false);
+        }
+        source = TopologySource.open(name);
+    }
+
+    private void publish(Topology topology, String command) {
+        Revision now = source.current();
+        source.propose(now.version(), now.then(topology), command).toCompletableFuture().join();
+    }
+
+    private void die(Step step, Topology target) {
+        faults.put(step, mover -> {
+            throw new Killed();
+        });
+        assertThatThrownBy(() -> move(target)).isInstanceOf(Killed.class);
+    }
+
+    private Outcome move(Topology target) {
+        return run(source, mover -> mover.move(source.current().topology(), target));
+    }
+
+    private Outcome run(TopologySource through, Function<Mover, Outcome> work) {
+        AtomicReference<Mover> running = new AtomicReference<>();
+        Progress striking = new Progress() {
+            @Override
+            public void step(Step step) {
+                Optional.ofNullable(faults.remove(step)).ifPresent(fault -> fault.accept(running.get()));
+            }
+        };
+        try (Mover mover = Mover.open(through, MoveOptions.of("move").withProgress(striking).withPatience(patience).withNodes(MoverTest::patient))) {
+            running.set(mover);
+            return work.apply(mover);
+        }
+    }
+
+    private static Outcome assertEnds(End end, Outcome outcome) {
+        assertThat(outcome.problem()).as("%s", outcome.notes()).isNull();
+        assertThat(outcome.end()).isEqualTo(end);
+        return outcome;
+    }
+
+    /** The document is plain, and each server has exactly its own keys. */
+    private void assertServes(Topology topology) {
+        assertThat(Leftovers.serves(source.current(), topology)).isTrue();
+        for (Node server : three.nodes()) {
+            assertThat(ask(server, "KEYS *").lines().filter(line -> !line.matches("[*$].*|" + Nodes.FENCE)).sorted().toList())
+                    .as(server.id())
+                    .isEqualTo(keysOf(topology, server));
+        }
+    }
+
+    private static List<String> keysOf(Topology topology, Node server) {
+        Placement placement = Placement.of(topology);
+        return KEYS.stream().filter(key -> Objects.equals(placement.owner(key).address(), server.address())).sorted().toList();
+    }
+
+    private String unusedKey(Node from, Node to) {
+        MovingKeys moving = MovingKeys.of(two, three);
+        return KEYS.stream()
+                .map(key -> "x" + key)
+                .filter(key -> moving.before().owner(key).equals(from) && moving.after().owner(key).equals(to))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Talk named(int server, String name) throws IOException {
+        Talk talk = servers.get(server).connect();
+        talk.ask("CLIENT SETNAME " + name);
+        return talk;
+    }
+
+    private String ask(Node node, String line) {
+        try {
+            return Objects.requireNonNull(talks.get(Nodes.place(node))).ask(line);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
