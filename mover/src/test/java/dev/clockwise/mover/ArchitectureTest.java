@@ -21,7 +21,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "io.netty..",
                         "java.lang..",
                         "java.nio.charset",
-                        "java.time",
+                        "java.time..",
                         "java.util..",
                         "org.jspecify.annotations",
                         "org.slf4j"));

@@ -87,9 +87,12 @@ final class Document {
     /** Whether the switch has happened, whatever the store has answered. */
     boolean hasSwitched(Revision found) {
         return switched != null
-                && (switched.equals(own)
-                        || switched.equals(found)
+                && (switched.equals(found)
                         || entry(switched.version()).map(HistoryEntry::revision).equals(Optional.of(switched)));
+    }
+
+    boolean isSwitchConfirmed() {
+        return switched != null && switched.equals(own);
     }
 
     /** Whether a switch was sent, and may have happened or still happen. */

@@ -81,7 +81,7 @@ final class Move {
         tally.step(Step.COMPARE);
         tally.compared(waits.await(copier.compare()));
         new Durability(job).ensure(servers);
-        seal.prepareHold(begun.version());
+        rehearseHold();
 
         for (int holds = 1; holds <= MOST_HOLDS; holds++) {
             catchUp();
@@ -95,6 +95,7 @@ final class Move {
             if (waits.isDoneWithin(lastCopy, expected.plus(graceForLastCopy(holds))) && waits.await(lastCopy)) {
                 tally.step(Step.SWITCH);
                 document.publishSwitch(); // M8. The copier rests, and gets no more work.
+                persistPausedKeys();
                 return;
             }
             giveUpHold(lastCopy);
@@ -109,6 +110,13 @@ final class Move {
         if (deleted.get() > 0 && tally.attempts() == 1) {
             tally.note(Wording.plural(deleted.get(), "old value was", "old values were") + " deleted at the new owners");
         }
+    }
+
+    /** Runs the code of the hold once, while no client waits for it. */
+    private void rehearseHold() {
+        seal.prepareHold(begun.version());
+        waits.await(copier.catchUp());
+        waits.await(copier.finish());
     }
 
     /** Copies changes until the rest fits into a short hold. Big keys that keep changing are paused for that. */
@@ -126,6 +134,14 @@ final class Move {
             seal.awaitHeard(document.own().version(), begun.version());
             waits.await(copier.copyBig());
             waits.await(copier.catchUp());
+        }
+    }
+
+    /** They were copied after all others, so the disks lack them. Their originals stay until that is mended. */
+    private void persistPausedKeys() {
+        waits.meanwhile(servers::keepAlive);
+        if (!paused.isEmpty()) {
+            new Durability(job).ensure(servers);
         }
     }
 
@@ -147,12 +163,7 @@ final class Move {
         document.publish(document.own().thenCopying(moving.after().topology()));
         paused.clear();
         tally.note("a hold was given up, because the last changes would take too long: it is tried again");
-        try {
-            waits.await(lastCopy);
-        } catch (Stop e) {
-            // Clients write again, so a difference proves nothing.
-            throw Stop.doubt(String.valueOf(e.getMessage()));
-        }
+        waits.await(lastCopy);
     }
 
     private void tellAndLookAround() {

@@ -125,6 +125,9 @@ public final class Mover implements AutoCloseable {
                 moved = Move.attempt(job, found, moving);
                 break;
             } catch (RuntimeException e) {
+                if (document.isSwitchConfirmed()) {
+                    return end(job, End.MOVED, leftBecause(e));
+                }
                 if (problem == null || problem.isDoubt()) {
                     problem = asStop(e);
                 }
@@ -153,9 +156,19 @@ public final class Mover implements AutoCloseable {
 
     /** Ends the move of another, and removes what the last move has left. Gives why leftovers remain, or null. */
     private @Nullable String clear(Job job, Revision found) {
-        return found.next().isPresent()
-                ? abandon(job, found, found.next().get())
-                : removal(() -> new Leftovers(job).finishEarlier(found));
+        Revision now = found;
+        for (int tries = 1; now.next().isPresent(); tries++) {
+            try {
+                return abandon(job, now, now.next().get());
+            } catch (Stop e) {
+                now = job.document().read();
+                if (tries == MOST_ATTEMPTS || !now.topology().equals(found.topology())) {
+                    throw e;
+                }
+            }
+        }
+        Revision plain = now;
+        return removal(() -> new Leftovers(job).finishEarlier(plain));
     }
 
     private @Nullable String abandon(Job job, Revision found, Topology target) {
@@ -171,8 +184,12 @@ public final class Mover implements AutoCloseable {
             work.run();
             return null;
         } catch (RuntimeException e) {
-            return "keys may be left at servers that do not own them, where they only take memory: " + asStop(e).getMessage();
+            return leftBecause(e);
         }
+    }
+
+    private static String leftBecause(RuntimeException problem) {
+        return "keys may be left at servers that do not own them: " + asStop(problem).getMessage();
     }
 
     /** Even a fault of this program must not leave a hold behind. */

@@ -48,10 +48,15 @@ final class Seal {
 
     /** M6. It does not wait for the routers that have not even reached the version {@code begun}. */
     void againstRouters(long version, long begun) {
+        seal(version, version, begun);
+    }
+
+    /** Raises the fences, and ends the connections of routers below {@code version}. */
+    private void seal(long fence, long version, long begun) {
         long start = waits.nanoTime();
         Predicate<List<Client>> confirmed = routers -> allConfirm(routers, version, begun);
         awaitRouters(options.patience(), confirmed);
-        raiseFences(servers.all(), version);
+        raiseFences(servers.all(), fence);
         // A new connection may have slipped in before the fence. It gets the rest of the time.
         List<Client> routers = awaitRouters(options.patience().minus(waits.since(start)), confirmed);
         for (String router : kill(routers, client -> client.version() < version)) {
@@ -75,8 +80,8 @@ final class Seal {
     }
 
     /**
-     * Waits until the routers are prepared for the move, and tells of those that do not follow. It also gives each server a
-     * fence, because the first one needs the store, and that would make the hold longer.
+     * Waits until the routers are prepared for the move, and tells of those that do not follow. Then it rehearses M6
+     * against nobody. The first run of code is slow, and the first fence of a server needs the store.
      */
     void prepareHold(long begun) {
         List<Client> last = awaitRouters(options.patience().multipliedBy(3), routers -> behind(routers, begun).isEmpty());
@@ -84,7 +89,7 @@ final class Seal {
             tally.note("router " + router + " has not followed to version " + begun + ", and is shut out until it does:"
                     + " it is stopped, cannot reach the store, or follows another copy of the file");
         }
-        raiseFences(servers.all(), begun);
+        seal(begun, 0, begun);
     }
 
     /** The routers that have no connection of this version. */

@@ -81,8 +81,10 @@ final class Tally {
     }
 
     void note(String line) {
-        notes.add(line);
-        progress.note(line);
+        if (!notes.contains(line)) {
+            notes.add(line);
+            progress.note(line);
+        }
     }
 
     Outcome outcome(Outcome.End end, @Nullable String problem, Revision revision) {

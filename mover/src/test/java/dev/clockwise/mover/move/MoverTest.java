@@ -242,6 +242,14 @@ class MoverTest {
     }
 
     @Test
+    void aCancelMayRaceWithTheDeadline() {
+        die(Step.SWITCH, three);
+        faults.put(Step.CANCEL, mover -> publish(two, "router: the hold is past its deadline"));
+        assertEnds(End.CANCELLED, run(source, Mover::cancel));
+        assertServes(two);
+    }
+
+    @Test
     void itBeginsAgainAfterAFlush() {
         faults.put(Step.LAST_COPY, mover -> ask(c, "FLUSHALL"));
         assertThat(assertEnds(End.MOVED, move(three)).attempts()).isEqualTo(2);
@@ -293,7 +301,6 @@ class MoverTest {
             talk.send("CONFIG", "SET", "save", "3600 1");
             talk.read();
         }
-        // Only the fence is written after the snapshot.
         faults.put(Step.HOLD, mover -> assertThat(ask(c, "INFO persistence")).containsPattern("since_last_save:[01]\r"));
         assertEnds(End.MOVED, move(three));
     }
