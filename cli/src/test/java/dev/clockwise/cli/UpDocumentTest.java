@@ -105,7 +105,7 @@ class UpDocumentTest {
 
     private static int port(BufferedReader out) throws IOException {
         String line = out.readLine();
-        assertThat(line).matches("serving cluster cache on 127\\.0\\.0\\.1:[0-9]+: 1 node, ring, epoch 1");
+        assertThat(line).matches("serving cluster cache on 127\\.0\\.0\\.1:[0-9]+: 1 node, ring, version 1");
         return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:([0-9]+):.*", "$1"));
     }
 

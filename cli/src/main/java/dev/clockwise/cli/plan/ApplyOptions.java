@@ -19,7 +19,7 @@ final class ApplyOptions {
             names = "--apply",
             description =
                     "Write the topology after to the file or store of -t, or to BEFORE. It fails if someone else has changed"
-                            + " it meanwhile. No key is copied.")
+                            + " it meanwhile. Keys stay on their old nodes; clockwise move takes them along.")
     private boolean apply;
 
     @Option(

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that change the nodes of a topology. */
-final class ChangeOptions {
+public final class ChangeOptions {
 
     private static final String ADDRESS = "--address";
 
@@ -42,14 +42,14 @@ final class ChangeOptions {
     private List<String> zones = List.of();
 
     @Option(
-            names = ADDRESS,
+            names = {ADDRESS, "--replace"},
             paramLabel = "ID=ADDRESS",
             description =
-                    "A node, added or known, whose address is set; it moves no key. With the address embedded, up starts a server for it.")
+                    "A node, added or known, whose address is set. A known node stays the owner of its keys; move brings them to the new server. With the address embedded, up starts a server for it.")
     private List<String> addresses = List.of();
 
     /** Whether no option was given. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return added.isEmpty() && removed.isEmpty() && weights.isEmpty() && zones.isEmpty() && addresses.isEmpty();
     }
 
@@ -57,7 +57,7 @@ final class ChangeOptions {
      * The topology with these changes, a version later unless it is as before; its map is planned anew where the
      * placement keeps one.
      */
-    NamedTopology of(NamedTopology before, @Nullable PlacementRule rule, Terminal terminal) {
+    public NamedTopology of(NamedTopology before, @Nullable PlacementRule rule, Terminal terminal) {
         Topology topology = before.topology();
         if (topology.epoch() == Long.MAX_VALUE) {
             throw new Fault("the topology is at the last epoch, " + topology.epoch()

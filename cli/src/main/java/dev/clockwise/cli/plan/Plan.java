@@ -79,6 +79,16 @@ public final class Plan {
         new PlanText(report, terminal).print();
     }
 
+    /** Prints only what differs between the two topologies. */
+    public void printChanges(Terminal terminal) {
+        new PlanText(report, terminal).changes();
+    }
+
+    /** Whether any key gets another node. */
+    public boolean changesOwners() {
+        return !report.flows().isEmpty();
+    }
+
     /** Writes the fields of {@code plan --json} into the object that is open. */
     public void write(Json json) {
         new PlanJson(report, json).body();

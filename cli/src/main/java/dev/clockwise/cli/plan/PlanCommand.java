@@ -3,6 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
+import dev.clockwise.Topology;
 import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.options.CopiesOption;
@@ -13,6 +14,7 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.audit.OldValues;
 import dev.clockwise.topology.document.Revision;
@@ -40,7 +42,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints what a change of the nodes moves: from which node to which, exactly, beside the ideal and modulo.",
             "Name two documents, or one topology and its change: of its nodes, or with -t and --placement of the rule"
-                    + " that places them. Nothing is changed without --apply."
+                    + " that places them. Nothing is changed without --apply.",
+            "clockwise move makes the same change on Redis nodes, and takes the keys along."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -122,10 +125,26 @@ public final class PlanCommand implements Callable<Integer> {
             PlanReport report = planAndWrite(before, after);
             print(report);
             AskOption.tell(report.oldValues(), apply.allows(report), terminal);
+            pointToMove(before.revision(), after.topology(), report);
             return finish(report);
         } catch (Fault e) {
             written.forEach(terminal::tell); // the user must learn what has happened before the fault
             throw e;
+        }
+    }
+
+    private void pointToMove(Revision before, Topology after, PlanReport report) {
+        if (apply.isGiven()) {
+            return;
+        }
+        if (before.state() != Revision.State.PLAIN) {
+            terminal.tell("note: a move is under way (version " + before.version() + " is " + before.state().word()
+                    + "); this plan starts from the owners before it");
+        } else if (!json
+                && (!report.flows().isEmpty() || report.changes().ofAddressesOnly())
+                && after.nodes().stream().anyMatch(node -> String.valueOf(node.address()).matches("rediss?://.*"))) {
+            terminal.printEvenUnread(() -> terminal.line(
+                    Styled.dim("To make this change under traffic and take the keys along, use clockwise move.")));
         }
     }
 

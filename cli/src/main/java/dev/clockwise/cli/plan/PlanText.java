@@ -49,7 +49,7 @@ final class PlanText {
         }
     }
 
-    private void changes() {
+    void changes() {
         Side before = report.before();
         Side after = report.after();
         String afterName = report.changes().byOptions() ? "the same, changed as follows" : after.name();

@@ -28,7 +28,7 @@ public final class Publisher {
     private static final int LISTED = 5;
 
     /** {@code ID=PASSWORD@HOST}: an address needs no scheme. */
-    private static final Pattern BARE_LOGIN = Pattern.compile("(?s)^((?:--address=)?[^-=][^=]*=).*@");
+    private static final Pattern BARE_LOGIN = Pattern.compile("(?s)^((?:--address=|--replace=)?[^-=][^=]*=).*@");
 
     private final TopologyName name;
     private final TopologySource source;
@@ -61,7 +61,7 @@ public final class Publisher {
     public static void requirePlain(Revision present, boolean force) {
         if (!force && present.state() != Revision.State.PLAIN) {
             throw new Fault("a move is under way (version " + present.version() + " is "
-                    + present.state().word() + "): wait for its end, or add --force to cancel it; nothing was written");
+                    + present.state().word() + "): wait for its end, run clockwise move --cancel, or add --force to cancel it; nothing was written");
         }
     }
 
@@ -158,13 +158,18 @@ public final class Publisher {
         return text.toString();
     }
 
-    /** A file can lose its comments and its owner. */
-    private static void replaceFile(Path file, long version, Runnable proposal, Consumer<String> done) {
+    /** Refuses a file that cannot be replaced. */
+    public static void requireWritable(Path file) {
         FileStore.refuseConfigMap(file);
         if (!Files.isRegularFile(file) || !Files.isWritable(file)) {
             throw new Fault("a change needs a regular file that you may write (was " + file
                     + "): check its rights; nothing was written");
         }
+    }
+
+    /** Runs what replaces a file. The file can lose its comments and its owner; {@code done} is told of that. */
+    public static void replaceFile(Path file, long version, Runnable proposal, Consumer<String> done) {
+        requireWritable(file);
         try {
             String owners = owners(file);
             Path copy = CommentedCopy.of(file, version);

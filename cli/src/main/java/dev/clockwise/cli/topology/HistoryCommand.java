@@ -52,6 +52,6 @@ final class HistoryCommand extends StoreCommand {
     private HistoryReport.Step step(HistoryEntry previous, HistoryEntry entry) {
         Plan plan = Plan.of(
                 NamedTopology.byVersion(previous.revision()), NamedTopology.byVersion(entry.revision()), terminal);
-        return new HistoryReport.Step(entry, previous.version(), plan);
+        return new HistoryReport.Step(entry, previous.revision(), plan);
     }
 }

@@ -18,24 +18,32 @@ record HistoryReport(List<Step> steps) implements Report {
     /** A version, the one that the history has before it, and the plan between them. The oldest has neither. */
     record Step(
             HistoryEntry entry,
-            @Nullable Long previous,
+            @Nullable Revision previous,
             @Nullable Plan plan) {}
 
     @Override
     public void print(Terminal terminal) {
         for (Step step : steps) {
             printHead(step.entry(), terminal);
-            if (step.previous() != null && step.previous() != step.entry().version() - 1) {
-                terminal.line("  compared with version " + step.previous() + ", as the history has none between them:");
+            if (step.previous() != null && step.previous().version() != step.entry().version() - 1) {
+                terminal.line("  compared with version " + step.previous().version() + ", as the history has none between them:");
             }
             if (step.plan() == null) {
                 terminal.line("  "
                         + Wording.plural(
                                 step.entry().revision().topology().nodes().size(), "node")
                         + "; the history begins here");
-            } else {
+            } else if (step.entry().revision().state() == Revision.State.PLAIN) {
+                printEndOfMove(step, terminal);
                 step.plan().summary().forEach(line -> terminal.line("  " + line));
             }
+        }
+    }
+
+    private static void printEndOfMove(Step step, Terminal terminal) {
+        Revision previous = step.previous();
+        if (previous != null && previous.state() != Revision.State.PLAIN) {
+            terminal.line(step.entry().revision().completes(previous) ? "  the move has switched" : "  the move was cancelled");
         }
     }
 
@@ -61,7 +69,7 @@ record HistoryReport(List<Step> steps) implements Report {
                 step -> json.object(() -> {
                     writeHead(step.entry(), json);
                     json.number("epoch", step.entry().revision().topology().epoch())
-                            .count("previous", step.previous());
+                            .count("previous", step.previous() == null ? null : step.previous().version());
                     ChangeReport.writePlan(step.plan(), json);
                 }));
     }

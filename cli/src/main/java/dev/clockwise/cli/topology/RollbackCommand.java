@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         name = "rollback",
         description = {
             "Publishes the topology of an old version as a new version.",
-            "It shows the plan and asks first. No key is copied."
+            "It shows the plan and asks first. Keys stay where they are; clockwise move --reverse takes them back."
         },
         footer = {
             "  clockwise topology rollback -t zk://zk-1/cache 4",

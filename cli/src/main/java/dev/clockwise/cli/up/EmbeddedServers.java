@@ -4,10 +4,13 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -28,6 +31,9 @@ final class EmbeddedServers implements AutoCloseable {
     static final int MOST = 64;
 
     private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
+
+    /** The servers that a move has ordered. No document may name them yet. */
+    private final Set<String> reserved = new HashSet<>();
 
     static boolean areWantedBy(Topology topology) {
         return topology.nodes().stream().anyMatch(EmbeddedServers::wants);
@@ -80,6 +86,37 @@ final class EmbeddedServers implements AutoCloseable {
                         .toList());
     }
 
+    /** Starts a server for a move. It runs at least until {@link #release}. */
+    String reserve(Revision now) throws IOException, InterruptedException {
+        if (byAddress.size() >= MOST) {
+            keepOnlyThoseOf(now.topology(), now.next().orElse(now.topology()));
+        }
+        if (byAddress.size() >= MOST) {
+            throw new IOException("at most " + MOST + " nodes may be embedded");
+        }
+        String address = start();
+        reserved.add(address);
+        return address;
+    }
+
+    /** Stops a reserved server, unless the document names it. */
+    void release(String address, Revision now) {
+        if (reserved.remove(address) && addresses(now).noneMatch(address::equals)) {
+            Objects.requireNonNull(byAddress.remove(address)).close();
+        }
+    }
+
+    /** Whether the document names one of these servers, before or after its move. */
+    boolean areNamedBy(Revision revision) {
+        return addresses(revision).anyMatch(byAddress::containsKey);
+    }
+
+    private static Stream<String> addresses(Revision revision) {
+        return Stream.concat(Stream.of(revision.topology()), revision.next().stream())
+                .flatMap(topology -> topology.nodes().stream())
+                .map(EmbeddedServers::address);
+    }
+
     private static Topology after(Topology topology, List<Node> nodes) {
         return Topology.of(topology.rule(), nodes)
                 .withReplicas(topology.replicas())
@@ -106,7 +143,8 @@ final class EmbeddedServers implements AutoCloseable {
         Set<String> named = Stream.of(topologies)
                 .flatMap(topology -> topology.nodes().stream())
                 .map(EmbeddedServers::address)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        named.addAll(reserved);
         byAddress.forEach((address, server) -> {
             if (!named.contains(address)) {
                 server.close();
@@ -121,6 +159,7 @@ final class EmbeddedServers implements AutoCloseable {
 
     @Override
     public void close() {
+        reserved.clear();
         keepOnlyThoseOf();
     }
 }

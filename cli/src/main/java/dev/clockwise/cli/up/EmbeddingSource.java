@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.server.RouterSources;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.NoActiveNode;
+import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologyFeed;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,16 +31,18 @@ import org.slf4j.LoggerFactory;
  * A topology file whose nodes may have the address {@code embedded}. Listeners never see that word. This source starts the
  * servers, writes their addresses to the file as the next version, and tells that version.
  *
- * <p>At its end it writes the word back, so the file can be served again. Safe for any thread.
+ * <p>A move gets its servers at the {@link ServerDesk}, so this source publishes nothing for it. At its end it writes the word
+ * back, so the file can be served again. That cancels a move, because its servers end. Safe for any thread.
  */
-final class EmbeddingSource implements TopologySource {
+final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddingSource.class);
 
     private final Path path;
-    private final TopologySource file;
+    private final StoreSource file;
     private final TopologyFeed served;
     private final EmbeddedServers servers = new EmbeddedServers();
+    private @Nullable ServerDesk desk;
     private boolean closed;
 
     private EmbeddingSource(Path path) {
@@ -118,6 +122,7 @@ final class EmbeddingSource implements TopologySource {
         try {
             while (!closed && EmbeddedServers.areWantedBy(now.topology())) {
                 running = servers.withAddresses(now.topology(), running);
+                openDesk();
                 replace(now, running);
                 now = file.current();
             }
@@ -130,11 +135,35 @@ final class EmbeddingSource implements TopologySource {
         }
     }
 
+    private void openDesk() {
+        try {
+            if (desk == null) {
+                desk = new ServerDesk(path, this);
+            }
+        } catch (IOException e) {
+            LOG.warn("clockwise move cannot add embedded nodes ({}): set java.io.tmpdir to a short path", e.getMessage());
+        }
+    }
+
+    @Override
+    public synchronized String reserve() throws IOException, InterruptedException {
+        if (closed) {
+            throw new IOException("up has ended");
+        }
+        return servers.reserve(file.current());
+    }
+
+    @Override
+    public synchronized void release(String address) {
+        if (file.refresh()) { // in doubt the server runs on
+            servers.release(address, file.current());
+        }
+    }
+
     /** Compare-and-set. If somebody else was faster, {@code file} has their topology afterwards. */
     private void replace(Revision before, Topology after) throws IOException {
         FileStore.refuseConfigMap(path);
-        Revision next = before.withTopology(after.withEpoch(before.topology().epoch()))
-                .withVersion(before.then(after).version());
+        Revision next = before.then(after);
         if (!Files.isRegularFile(path) || !Files.isWritable(path) || !Files.isWritable(path.resolveSibling("."))) {
             throw new IOException(
                     "up must write their addresses to the file: make it and its folder writable, or serve a copy");
@@ -216,13 +245,13 @@ final class EmbeddingSource implements TopologySource {
     }
 
     @Override
+    @SuppressWarnings("try") // the desk is only to be closed
     public synchronized void close() {
         closed = true;
         served.close();
-        try (servers;
-                file) {
+        try (servers; file; ServerDesk unused = desk) {
             for (Revision now = file.current();
-                    now.topology().nodes().stream().anyMatch(servers::has);
+                    servers.areNamedBy(now);
                     now = file.current()) {
                 replace(now, servers.withWords(now.topology()));
             }

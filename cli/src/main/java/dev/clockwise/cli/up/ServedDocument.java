@@ -3,6 +3,7 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
+import dev.clockwise.cli.terminal.EndSignal;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
@@ -104,6 +105,6 @@ final class ServedDocument {
                 + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
                 + served.listener().address().getPort() + ": "
                 + Wording.plural(now.nodes().size(), "node") + ", "
-                + now.rule().type() + ", epoch " + now.epoch());
+                + now.rule().type() + ", version " + served.source().current().version());
     }
 }

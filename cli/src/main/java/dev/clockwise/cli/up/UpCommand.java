@@ -7,6 +7,7 @@ import dev.clockwise.cli.log.Logs;
 import dev.clockwise.cli.options.Numbers;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
+import dev.clockwise.cli.terminal.EndSignal;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  clockwise up",
             "  clockwise up --open",
+            "  clockwise up --traffic",
             "  clockwise up -t topology.yaml --port 6400",
             "  clockwise up --nodes 10.0.0.1:6379,10.0.0.2:6379",
             "  clockwise up -c server.yaml",
@@ -111,6 +113,9 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--open", description = "Open the page in a browser. The variable BROWSER can name the program.")
     private boolean open;
 
+    @Option(names = "--traffic", description = "Read and write 1,000 keys all the time, and print the misses. They are named clockwise-traffic:N, and expire after a day.")
+    private boolean traffic;
+
     public UpCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -124,13 +129,16 @@ public final class UpCommand implements Callable<Integer> {
         }
     }
 
-    @SuppressWarnings("try") // the log is only to be open meanwhile
+    @SuppressWarnings("try") // the log and the traffic are only to be open meanwhile
     private int serve() throws IOException, InterruptedException {
         LogFormat format = LogFormat.named(log);
         if (format == null) {
             throw new Fault("--log must be text or json (was \"" + log + "\"): give one of them");
         }
         if (config != null) {
+            if (traffic) {
+                throw new Fault("--traffic does not go with -c, whose clusters may need a login: use -t; nothing was started");
+            }
             if (embedded != null || port != null || threads != null || adminPort != null || topology.isGiven()) {
                 throw new Fault(
                         "-c names a document that says which nodes are served, where and by how many threads: leave out"
@@ -163,7 +171,9 @@ public final class UpCommand implements Callable<Integer> {
             listener.showNameplates();
             PageAddress.tell(terminal, admin, open);
             tell(listener, admin, source, inside);
-            signal.await();
+            try (Traffic client = traffic ? new Traffic(listener.address(), () -> source.current().topology(), terminal) : null) {
+                signal.await();
+            }
             listener.drain(PATIENCE);
         } catch (IOException e) {
             throw new Fault(e.getMessage() + "; nothing was started", e);
@@ -216,7 +226,7 @@ public final class UpCommand implements Callable<Integer> {
         Topology now = source.current().topology();
         int at = listener.address().getPort();
         terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
-                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", epoch " + now.epoch());
+                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", version " + source.current().version());
         for (Node node : now.nodes()) {
             terminal.line("  " + Wording.id(node) + " at " + shownAddress(node)
                     + (source instanceof EmbeddingSource own && own.started(node)
@@ -234,6 +244,9 @@ public final class UpCommand implements Callable<Integer> {
         terminal.line("  redis-cli -p " + at + " set user:42 hello");
         terminal.line("  redis-cli -p " + at + " mget user:42 user:43");
         terminal.line("  redis-benchmark -p " + at + " -t set,get -P 16 -q");
+        if (inside != null) {
+            terminal.line("  clockwise move --add node-" + (now.nodes().size() + 1));
+        }
         terminal.out().flush();
     }
 

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -29,10 +30,10 @@ public final class FleetLog implements FleetEvents {
         }
         Topology topology = revision.topology();
         LOG.info(
-                "topology of version {} holds, epoch {}, {} nodes",
+                "topology of version {} holds, epoch {}, {}",
                 revision.version(),
                 topology.epoch(),
-                topology.nodes().size());
+                Wording.plural(topology.nodes().size(), "node"));
         warnOfSlips("the new topology", topology);
     }
 

@@ -1,14 +1,14 @@
 package dev.clockwise.topology.document;
 
-import java.util.zip.CRC32;
-import java.util.TreeSet;
-import java.util.Collections;
-import java.util.Collection;
-import java.util.List;
 import dev.clockwise.Topology;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.zip.CRC32;
 
 /**
  * All that one topology document says. Immutable.
@@ -108,6 +108,13 @@ public record Revision(
     /** The revision that follows this copying one and holds the keys that move. */
     public Revision thenHolding(Instant until) {
         return new Revision(nextVersion(), topology, State.HOLDING, next, Optional.of(until), List.of());
+    }
+
+    /** Whether this revision is the switch of the move that {@code previous} holds. */
+    public boolean completes(Revision previous) {
+        return state == State.PLAIN
+                && previous.state == State.HOLDING
+                && previous.next.orElseThrow().withEpoch(topology.epoch()).equals(topology);
     }
 
     /** The same under another version. */

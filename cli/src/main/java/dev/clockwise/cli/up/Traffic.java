@@ -1,0 +1,127 @@
+package dev.clockwise.cli.up;
+
+import dev.clockwise.Topology;
+import dev.clockwise.cli.terminal.Styled;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.text.Wording;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * {@code up --traffic}: a client of the router that reads and writes 1,000 keys in rounds. It knows what each key must hold.
+ * It prints its totals after a round with news, and else after every tenth.
+ */
+final class Traffic implements AutoCloseable {
+
+    private static final int KEYS = 1000;
+    private static final int QUIET_ROUNDS = 10;
+    private static final long PAUSE_NANOS = 1_000_000;
+
+    private final Terminal terminal;
+    private final Supplier<Topology> served;
+    private final Socket socket;
+    private final BufferedReader replies;
+
+    /** The last round whose write was acknowledged, for each key; 0 for none. */
+    private final long[] written = new long[KEYS];
+
+    private long reads;
+    private long misses;
+    private long old;
+    private long errors;
+
+    /** Begins at once. From then on nobody else may write to standard output. */
+    Traffic(InetSocketAddress router, Supplier<Topology> served, Terminal terminal) throws IOException {
+        this.terminal = terminal;
+        this.served = served;
+        socket = new Socket(router.getAddress(), router.getPort());
+        replies = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+        new Thread(this::run, "clockwise-traffic").start();
+    }
+
+    private void run() {
+        try {
+            round(1);
+            Topology told = null;
+            for (long round = 2; ; round++) {
+                Topology topology = served.get();
+                long faults = misses + old + errors;
+                round(round);
+                boolean news = !topology.equals(told) || misses + old + errors > faults;
+                if (topology.equals(served.get()) && (news || round % QUIET_ROUNDS == 0)) {
+                    tell(topology);
+                    told = topology;
+                }
+            }
+        } catch (IOException e) {
+            if (!socket.isClosed()) {
+                terminal.warn("the traffic has ended: " + e.getMessage());
+            }
+        }
+    }
+
+    private void round(long round) throws IOException {
+        for (int key = 0; key < KEYS; key++) {
+            if (written[key] > 0) {
+                read(key);
+            }
+            if (ask("SET " + name(key) + " " + round + " EX 86400").equals("+OK")) {
+                written[key] = round;
+            } else {
+                errors++;
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    private void read(int key) throws IOException {
+        reads++;
+        String reply = ask("GET " + name(key));
+        if (reply.equals("$-1")) {
+            misses++;
+        } else if (!reply.startsWith("$")) {
+            errors++;
+        } else {
+            String value = line();
+            // A newer value is right too: a write that got an error may have been done.
+            old += value.matches("[0-9]{1,18}") && Long.parseLong(value) >= written[key] ? 0 : 1;
+        }
+    }
+
+    private static String name(int key) {
+        return "clockwise-traffic:" + key;
+    }
+
+    private String ask(String command) throws IOException {
+        socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
+        return line();
+    }
+
+    private String line() throws IOException {
+        String line = replies.readLine();
+        if (line == null) {
+            throw new EOFException("the router closed the connection");
+        }
+        return line;
+    }
+
+    private void tell(Topology topology) {
+        String missed = Wording.plural(misses, "miss", "misses");
+        terminal.printEvenUnread(() -> terminal.line(
+                "traffic on " + Wording.plural(topology.nodes().size(), "node") + ": " + Wording.plural(reads, "read") + " so far, ",
+                misses == 0 ? Styled.bold(missed) : Styled.boldWarning(missed),
+                ", " + Wording.plural(old, "old value") + ", " + Wording.plural(errors, "error")));
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
