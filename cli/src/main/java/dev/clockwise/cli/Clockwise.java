@@ -9,6 +9,7 @@ import dev.clockwise.cli.dialects.DialectsCommand;
 import dev.clockwise.cli.diff.DiffCommand;
 import dev.clockwise.cli.explain.ExplainCommand;
 import dev.clockwise.cli.imports.ImportCommand;
+import dev.clockwise.cli.move.MoveCommand;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.owner.OwnerCommand;
 import dev.clockwise.cli.password.PasswordCommand;
@@ -96,6 +97,7 @@ public final class Clockwise implements Runnable {
                 new ExplainCommand(terminal),
                 new BalanceCommand(terminal),
                 new PlanCommand(terminal),
+                new MoveCommand(terminal),
                 new TopologyCommand(),
                 new AuditCommand(terminal),
                 new CompareCommand(terminal),

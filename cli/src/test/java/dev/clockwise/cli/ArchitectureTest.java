@@ -33,6 +33,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.adopt",
                         "dev.clockwise.cli.dialects",
                         "dev.clockwise.cli.up",
+"dev.clockwise.cli.move",
                         "dev.clockwise.cli.password",
                         "dev.clockwise.cli"),
                 List.of(
@@ -46,7 +47,10 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.imports",
                         "dev.clockwise.movement",
                         "dev.clockwise.mover..",
-                        "dev.clockwise.placement",
+                        "dev.clockwise.mover.copy",
+"dev.clockwise.mover.move",
+"dev.clockwise.mover.preflight",
+"dev.clockwise.placement",
                         "dev.clockwise.planner",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.node",
@@ -58,6 +62,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.math",
                         "java.net",
                         "java.nio",
+"java.nio.channels",
                         "java.nio.charset",
                         "java.nio.file..",
                         "java.time..",
@@ -72,7 +77,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "picocli"));
     }
 
-    /** Two exceptions: check asks compare what the loss of a node does, and topology asks plan what moves. */
+    /** Exceptions: check asks compare what a loss does, topology and move ask plan what moves, move asks up for servers. */
     @Test
     void noVerbKnowsAnother() {
         slices().matching("dev.clockwise.cli.(*)")
@@ -82,6 +87,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         alwaysTrue(), resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options"))
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
                 .ignoreDependency(resideInAnyPackage("..cli.topology"), resideInAnyPackage("..plan"))
-                .check(classes);
+                .ignoreDependency(resideInAnyPackage("..cli.move"), resideInAnyPackage("..plan", "..up"))
+.check(classes);
     }
 }

@@ -30,7 +30,8 @@ class HelpTest {
                 "adopt",
                 "dialects",
                 "diff",
-                "audit",
+                "move",
+"audit",
                 "topology",
                 "up"
             })
@@ -117,7 +118,8 @@ class HelpTest {
                                 "",
                                 "up",
                                 "password",
-                                "audit",
+                                "move",
+"audit",
                                 "owner",
                                 "explain",
                                 "balance",

@@ -79,10 +79,12 @@ public final class TopologyOptions {
 
     /** The rule that {@link #PLACEMENT} names for the nodes of a file afterwards; null where it names none. */
     public @Nullable PlacementRule placementAfter() {
-        if (file == null || placement == null) {
-            return null;
-        }
-        PlacementRule rule = rule(placement);
+        return file == null || placement == null ? null : plannedRule(placement);
+    }
+
+    /** The rule that {@code --placement} names for nodes that have another rule now. */
+    public static PlacementRule plannedRule(String placement) {
+        PlacementRule rule = rule(placement, null);
         requireMap(rule, "the plan has none to give");
         return rule;
     }
@@ -159,7 +161,7 @@ public final class TopologyOptions {
             throw new Fault("--points and --placement both say how nodes are placed: give one, as --placement \"{ type:"
                     + " ring, points: " + points + " }\"");
         }
-        PlacementRule rule = rule(placement);
+        PlacementRule rule = rule(placement, points);
         Topology topology = Topology.of(rule, numbered(given, rule));
         requireMap(rule, "--nodes names none");
         Optional<Planner> planner = Planner.of(rule);
@@ -194,7 +196,7 @@ public final class TopologyOptions {
         return Numbers.whole("--points", points, 1, RingRule.LARGEST_MAX_POINTS, "160");
     }
 
-    private PlacementRule rule(String placement) {
+    private static PlacementRule rule(String placement, @Nullable String points) {
         if (placement.equals(LESSON)) {
             return Lesson.rule(points == null ? RingRule.DEFAULT_POINTS : points(points));
         }

@@ -22,7 +22,7 @@ final class Traffic implements AutoCloseable {
 
     private static final int KEYS = 1000;
     private static final int QUIET_ROUNDS = 10;
-    private static final long PAUSE_NANOS = 1_000_000;
+    private static final long PAUSE_NANOS = 200_000;
 
     private final Terminal terminal;
     private final Supplier<Topology> served;
@@ -115,7 +115,7 @@ final class Traffic implements AutoCloseable {
     private void tell(Topology topology) {
         String missed = Wording.plural(misses, "miss", "misses");
         terminal.printEvenUnread(() -> terminal.line(
-                "traffic on " + Wording.plural(topology.nodes().size(), "node") + ": " + Wording.plural(reads, "read") + " so far, ",
+                "traffic on " + Wording.plural(topology.nodes().size(), "node") + ", epoch " + topology.epoch() + ": " + Wording.plural(reads, "read") + " so far, ",
                 misses == 0 ? Styled.bold(missed) : Styled.boldWarning(missed),
                 ", " + Wording.plural(old, "old value") + ", " + Wording.plural(errors, "error")));
     }

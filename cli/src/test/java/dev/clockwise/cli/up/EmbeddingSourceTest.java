@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -74,6 +75,32 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(version, written));
         }
         assertThat(folder.resolve("t.yaml.version-1")).content().startsWith("# mine");
+    }
+
+    @Test
+    void anOrderedServerStaysOnlyIfAMoveNamesItAndTheEndCancelsTheMove() throws Exception {
+        Path file = write(1, 1);
+        Topology written = TopologyDocument.read(file);
+        TopologyName name = new TopologyName(file.toString());
+        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+            Revision before = source.current();
+            Topology wanted = before.topology().plus(Node.of("new").withAddress("embedded"));
+            ProcessHandle declined;
+            try (ServerOrder order = new ServerOrder()) {
+                String pid = ask(order.fill(name, wanted), "new", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
+                declined = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+            }
+            declined.onExit().get();
+            assertThat(TopologyDocument.readRevision(file)).isEqualTo(before);
+
+            String address = source.reserve();
+            Revision copying = before.thenCopying(wanted.with(Node.of("new").withAddress(address)));
+            source.propose(before.version(), copying, "test").toCompletableFuture().get();
+            source.release(address);
+            assertThat(ask(copying.next().orElseThrow(), "new", "PING")).isEqualTo("+PONG");
+        }
+        assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(4, written));
+        assertThat(ServerOrder.isPossibleFor(name)).isFalse();
     }
 
     @Test

@@ -90,7 +90,7 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
         try (Nodes nodes = Nodes.open(all, revision.version(), options)) {
             Visit.each(all, node -> {
                 try (Visit visit = new Visit(nodes, node, Long.MAX_VALUE)) {
-                    at(visit, revision)
+                    in(visit.clients(), node, revision)
                             .forEach((name, router) -> routers.merge(name, router, (a, b) -> a.with(b, a.nodes() + 1)));
                 } catch (Stop e) {
                     problems.put(node, String.valueOf(e.getMessage()));
@@ -103,13 +103,13 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
                 problems.values().stream().sorted().toList());
     }
 
-    private static Map<String, Seen> at(Visit visit, Revision revision) {
-        String clients = visit.clients();
+    /** The routers in a node's reply to {@code CLIENT LIST}, by their names. */
+    public static Map<String, Seen> in(String clients, Node node, Revision revision) {
         // A router without a plate tells its version by its newest connection.
         Map<String, Nameplate> byRouter = new HashMap<>();
         Nameplate.in(clients).forEach(plate -> byRouter.put(plate.router(), plate));
         Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());
-        String role = Nameplate.role(revision.topology(), visit.node());
+        String role = Nameplate.role(revision.topology(), node);
         Map<String, Seen> routers = new HashMap<>();
         for (String line : clients.lines().toList()) {
             Matcher connection = CONNECTION.matcher(line);

@@ -75,7 +75,13 @@ public final class Visit implements AutoCloseable {
         return replies.stream().map(reply -> await(command, reply)).toList();
     }
 
-    private <T> T await(String command, CompletableFuture<T> reply) {
+    /** The line, for commands that are sent side by side. */
+    public Line line() {
+        return line;
+    }
+
+    /** Waits for a result of the line. {@code command} names it in an error. */
+    public <T> T await(String command, CompletableFuture<T> reply) {
         try {
             return reply.get(nanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {

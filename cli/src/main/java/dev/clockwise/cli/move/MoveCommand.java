@@ -1,0 +1,223 @@
+package dev.clockwise.cli.move;
+
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeTrustOption;
+import dev.clockwise.cli.options.Numbers;
+import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.options.TopologyOptions;
+import dev.clockwise.cli.plan.Addresses;
+import dev.clockwise.cli.plan.Plan;
+import dev.clockwise.cli.plan.Publisher;
+import dev.clockwise.cli.terminal.EndSignal;
+import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.up.ServerOrder;
+import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import picocli.CommandLine.Model.CommandSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code clockwise move}: changes the topology under traffic, and takes the keys along. */
+@Command(
+        name = "move",
+        description = {
+            "Changes the Redis nodes under traffic, and takes the keys along.",
+            "It shows the plan, checks the servers and asks. Then it copies the keys while their old owners serve, switches all routers at once, and deletes the originals.",
+            "Ctrl-C stops it without harm. If it was killed, run it again. Without a terminal and without --yes it only shows the plan and the checks."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  clockwise move -t topology.yaml --add cache-5 --address cache-5=redis://10.0.0.5:6379",
+            "  clockwise move -t zk://zk-1/cache --replace cache-2=redis://10.0.0.9:6379 --throttle 20MB/s",
+            "  clockwise move topology.yaml next.yaml --yes",
+            "  clockwise move -t topology.yaml --reverse",
+            "",
+            "Exit code 0 means that it is done, even if a warning tells of leftover keys; 1 that it was not accepted, or somebody else ended it; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md."
+        })
+public final class MoveCommand implements Callable<Integer> {
+
+    private final Terminal terminal;
+    private final MoveText text;
+    private final MoveJson report = new MoveJson();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private GoalOptions goal = new GoalOptions();
+
+    @Mixin
+    private ThrottleOption limits = new ThrottleOption();
+
+    @Mixin
+    private NodeTrustOption trust = new NodeTrustOption();
+
+    @Option(names = "--all-keys", description = "Look at every key before the move, to name all big ones (default: a sample).")
+    private boolean allKeys;
+
+    @Option(names = "--patience", paramLabel = "SECONDS", description = "How long the switch waits for a late router before it shuts it out (default 1).")
+    private String patience = "1";
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean yes;
+
+    @Option(names = "--force", description = "Go on even if the checks find a risk.")
+    private boolean force;
+
+    @Option(names = "--json", description = "One JSON document, at the end.")
+    private boolean json;
+
+    public MoveCommand(Terminal terminal) {
+        this.terminal = terminal;
+        this.text = new MoveText(terminal);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        MoveOptions options = MoveOptions.of(Publisher.command(spec))
+                .withThrottle(limits.throttle())
+                .withNodes(trust::addTo)
+                .withPatience(Duration.ofSeconds(Numbers.whole("--patience", patience, 1, 10, "1")));
+        TopologyName origin = goal.origin();
+        origin.files().stream().filter(Files::exists).forEach(Publisher::requireWritable);
+        try (TopologySource source = Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
+                ServerOrder embedded = new ServerOrder()) {
+            if (goal.cancels()) {
+                return run(origin, source, options, Mover::cancel);
+            }
+            Revision present = source.current();
+            NamedTopology before = new NamedTopology(origin.toString(), present);
+            NamedTopology wanted = goal.after(origin, before, source, terminal);
+            TopologyOptions.requireActive(wanted.topology());
+            Addresses.requireFitFor(origin, wanted.topology());
+            Topology after = embedded.fill(origin, wanted.topology());
+            if (GoalOptions.same(present.topology(), after)) {
+                // Only the removal after the last move may be left. Somebody else's move must not end by this.
+                Publisher.requirePlain(present, force);
+            } else {
+                showPlan(before, new NamedTopology(wanted.name(), present.then(after)));
+                Preflight preflight = Phase.of(terminal, "checking the servers", () -> Preflight.of(source, present, after, allKeys, trust::addTo))
+                        .with(goal.findings(present, wanted, source))
+                        .with(lostTag(present.topology(), after));
+                if (!accepts(preflight, options.throttle())) {
+                    return notMoved(origin, preflight);
+                }
+            }
+            return run(origin, source, options, mover -> mover.move(present.topology(), after));
+        }
+    }
+
+    /** A new rule without the tag of the old one would break the commands on several keys. */
+    private static List<Finding> lostTag(Topology before, Topology after) {
+        return !before.rule().equals(after.rule()) && joinsTags(before) && !joinsTags(after)
+                ? List.of(new Finding(Finding.Level.RISK, "tags", "keys such as {u}:1 and {u}:2 would no longer stay together: keep the tag, as in --placement '{ type: slots, tag: \"{}\" }'"))
+                : List.of();
+    }
+
+    private static boolean joinsTags(Topology topology) {
+        return TopologyDocument.options(topology.rule()).stream().anyMatch(option -> option.contains("{}"));
+    }
+
+    private void showPlan(NamedTopology before, NamedTopology after) {
+        Plan plan = Plan.of(before, after, terminal);
+        report.add(plan);
+        show(() -> text.plan(plan, before.topology(), after.topology()));
+    }
+
+    private boolean accepts(Preflight preflight, Throttle throttle) {
+        report.add(preflight);
+        show(() -> text.preflight(preflight, throttle));
+        if (preflight.has(Finding.Level.REFUSED) || (preflight.has(Finding.Level.RISK) && !force)) {
+            return false;
+        }
+        return yes || (asks() && terminal.confirms("Move the keys now?"));
+    }
+
+    /** With {@code --json} nobody has seen the plan yet. */
+    private boolean asks() {
+        return terminal.typed() && !json;
+    }
+
+    private int notMoved(TopologyName origin, Preflight preflight) {
+        boolean refused = preflight.has(Finding.Level.REFUSED);
+        printJson(origin, refused ? "refused" : "declined");
+        if (refused) {
+            throw new Fault("the checks refuse this move (" + preflight.findings().get(0).name() + "): see docs/moving.md; nothing was changed");
+        }
+        String remedy = preflight.has(Finding.Level.RISK) && !force
+                ? ": remove each risk, or add --force to accept it"
+                : asks() ? "" : ": add --yes to accept this plan";
+        terminal.warn("not moved" + remedy + "; nothing was changed");
+        return Exit.FOUND;
+    }
+
+    /** The end is told before the signal is closed, because after Ctrl-C the process ends there. */
+    @SuppressWarnings("try") // the signal is only to be caught meanwhile
+    private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
+        Revision before = source.current();
+        MoveProgress progress = new MoveProgress(terminal);
+        try (Mover mover = Mover.open(source, options.withProgress(progress));
+                EndSignal signal = new EndSignal(mover::stop)) {
+            Outcome outcome;
+            try (progress) {
+                outcome = keepingComments(origin, before, () -> work.apply(mover), progress::line);
+            }
+            report.add(outcome);
+            printJson(origin, outcome.end().name().toLowerCase(Locale.ROOT));
+            show(() -> text.outcome(outcome, origin, before));
+            text.problem(outcome, origin);
+            return switch (outcome.end()) {
+                case MOVED -> Exit.FINE;
+                case CANCELLED -> goal.cancels() ? Exit.FINE : Exit.FOUND;
+                case OVERTAKEN -> Exit.FOUND;
+                case FAILED -> Exit.FAULT;
+            };
+        }
+    }
+
+    private Outcome keepingComments(TopologyName origin, Revision before, Supplier<Outcome> work, Consumer<String> notes) {
+        Path file = origin.file();
+        if (file == null || !report.hasPlan()) {
+            return work.get();
+        }
+        List<Outcome> outcome = new ArrayList<>();
+        Publisher.replaceFile(file, before.version(), () -> outcome.add(work.get()), notes);
+        return outcome.get(0);
+    }
+
+    private void show(Runnable printing) {
+        if (!json) {
+            terminal.printEvenUnread(printing);
+        }
+    }
+
+    private void printJson(TopologyName origin, String end) {
+        if (json) {
+            terminal.printEvenUnread(() -> report.print(origin, end, terminal));
+        }
+    }
+}

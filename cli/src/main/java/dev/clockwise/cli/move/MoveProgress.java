@@ -1,0 +1,101 @@
+package dev.clockwise.cli.move;
+
+import dev.clockwise.cli.terminal.Bars;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.copy.Copied;
+import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.move.Step;
+import dev.clockwise.topology.text.Wording;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Tells on standard error how a move goes on: a line for each step, and its figures below. A terminal rewrites the figures.
+ * A pipe gets them every five seconds. A thread of its own prints, so a blocked terminal cannot make the hold longer.
+ */
+final class MoveProgress implements Progress, AutoCloseable {
+
+    private static final long PIPE_NANOS = 5_000_000_000L;
+    private static final String ERASE = "\r\u001b[K";
+    private static final int BAR = 16;
+
+    private final Terminal terminal;
+    private final ExecutorService printer = Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
+    private Step step = Step.BEGIN;
+    private long toldAt;
+
+    MoveProgress(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public void step(Step next) {
+        step = next;
+        toldAt = terminal.clock().getAsLong();
+        switch (next) {
+            case CLEAN -> line("preparing the new owners");
+            case COPY -> line("copying, while the old owners serve");
+            case COMPARE -> line("comparing the copy with the original");
+            case PERSIST -> line("waiting until the copy is on disk");
+            case PAUSE -> line("copying big keys, while their writes wait");
+            case HOLD -> line("switching the routers");
+            case REMOVE -> line("deleting leftover keys");
+            case CANCEL -> line("cancelling");
+            case BEGIN, SEAL, LAST_COPY, SWITCH -> {}
+        }
+    }
+
+    @Override
+    public void copied(Copied copied) {
+        if (step == Step.COPY || step == Step.PAUSE) {
+            long all = Math.max(copied.keys(), copied.expectedKeys());
+            String bar = Bars.of((double) copied.keys() / Math.max(1, all), BAR);
+            figures((terminal.errorScreen() ? bar + "·".repeat(BAR - bar.length()) + " " : "")
+                    + Wording.count(copied.keys()) + " of about " + Wording.plural(all, "key") + ", " + Wording.bytes(copied.bytes())
+                    + ", " + MoveText.range(copied.soonest(), copied.latest()) + " left"
+                    + (copied.waiting() > 0 ? ", " + Wording.count(copied.waiting()) + " to catch up" : ""));
+        }
+    }
+
+    @Override
+    public void removed(long keys) {
+        figures(Wording.plural(keys, "key") + " deleted");
+    }
+
+    @Override
+    public void note(String line) {
+        line("note: " + line);
+    }
+
+    void line(String text) {
+        printer.execute(() -> {
+            rewrite("");
+            terminal.tell(text);
+        });
+    }
+
+    private void figures(String text) {
+        long now = terminal.clock().getAsLong();
+        if (terminal.errorScreen()) {
+            printer.execute(() -> rewrite(Wording.cut("  " + text, terminal.columns() - 1)));
+        } else if (now - toldAt >= PIPE_NANOS) {
+            toldAt = now;
+            line("  " + text);
+        }
+    }
+
+    private void rewrite(String text) {
+        if (terminal.errorScreen()) {
+            terminal.error().print(ERASE + text);
+            terminal.error().flush();
+        }
+    }
+
+    /** Waits until all is printed. */
+    @Override
+    public void close() {
+        CompletableFuture.runAsync(() -> rewrite(""), printer).join();
+        printer.shutdown();
+    }
+}

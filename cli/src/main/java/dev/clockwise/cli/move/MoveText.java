@@ -1,0 +1,150 @@
+package dev.clockwise.cli.move;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.plan.Plan;
+import dev.clockwise.cli.terminal.Styled;
+import dev.clockwise.cli.terminal.Table;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Tells people what a move will do, and how it has ended. */
+final class MoveText {
+
+    private static final int LISTED = 10;
+
+    /** Busy servers and a real network make a copy up to about so many times slower. */
+    private static final int SLOWER = 4;
+
+    private final Terminal terminal;
+
+    MoveText(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    void plan(Plan plan, Topology before, Topology after) {
+        if (plan.changesOwners()) {
+            plan.print(terminal);
+        } else {
+            plan.printChanges(terminal);
+        }
+        String warning = plan.warning();
+        if (warning != null && before.rule().equals(after.rule())) {
+            terminal.line(Styled.warning(warning));
+        }
+        terminal.line();
+        for (Node node : after.nodes()) {
+            String server = MovingKeys.server(node);
+            Optional<String> old = before.node(node.id()).map(MovingKeys::server);
+            if (old.isEmpty()) {
+                terminal.line(node.id() + " is the server at " + server + ".");
+            } else if (!old.get().equals(server)) {
+                terminal.line(Styled.bold("All keys of " + node.id() + " move"), " from " + old.get() + " to " + server + ".");
+            }
+        }
+    }
+
+    void preflight(Preflight preflight, Throttle throttle) {
+        if (!preflight.has(Finding.Level.REFUSED)) {
+            Duration soonest = preflight.copyTime(throttle);
+            Duration latest = soonest.plus(preflight.copyTime(Throttle.DEFAULT).multipliedBy(SLOWER - 1));
+            terminal.line(
+                    Styled.bold("To copy: " + Wording.plural(preflight.keys(), "key")),
+                    preflight.sawAll() ? " (counted)" : " (estimated)",
+                    ", about " + Wording.bytes(preflight.bytes()) + " of memory. Expect " + range(soonest, latest) + ".");
+            bigKeys(preflight);
+        }
+        if (preflight.findings().isEmpty()) {
+            terminal.line("Checked versions, memory, eviction, persistence, rights, databases and clients: no finding.");
+        }
+        for (Finding finding : preflight.findings()) {
+            terminal.line(Styled.boldWarning(level(finding) + " (" + finding.name() + "): "), finding.text());
+        }
+        terminal.line();
+    }
+
+    static String level(Finding finding) {
+        return finding.level().name().toLowerCase(Locale.ROOT);
+    }
+
+    private void bigKeys(Preflight preflight) {
+        List<BigKey> all = preflight.bigKeys();
+        if (!all.isEmpty()) {
+            terminal.line();
+            Table table = new Table("BIG KEY", "TYPE", ">ELEMENTS", ">MEMORY", ">HELD ABOUT");
+            all.stream().limit(LISTED).forEach(big -> table.row(
+                    big.name(), big.type(), big.elements() == 0 ? "-" : Wording.count(big.elements()), Wording.bytes(big.bytes()), time(big.copyTime())));
+            table.note(all.size() > LISTED ? "and " + Wording.count(all.size() - LISTED) + " more (--json lists all)" : "")
+                    .note("Only a big key that keeps changing is held, and only its writes wait. The times of such keys add up.")
+                    .print(terminal);
+            terminal.line();
+        }
+        if (!preflight.sawAll()) {
+            terminal.line("A sample can miss a big key: --all-keys looks at every key.");
+        }
+    }
+
+    void outcome(Outcome outcome, TopologyName origin, Revision before) {
+        if (outcome.end() == Outcome.End.FAILED || outcome.end() == Outcome.End.OVERTAKEN) {
+            return;
+        }
+        boolean moved = outcome.end() == Outcome.End.MOVED;
+        String deleted = "Deleted " + Wording.plural(outcome.removed(), "leftover key") + ".";
+        if (outcome.revision().equals(before)) {
+            terminal.line(Styled.bold(moved ? "Nothing to move. " : "No move is under way. "), deleted);
+            return;
+        }
+        terminal.line();
+        if (moved && outcome.attempts() > 0) {
+            terminal.line(Styled.bold("Moved " + Wording.plural(outcome.keys(), "key") + " in " + time(outcome.took()) + "."),
+                    " Their commands were held for " + time(outcome.hold()) + ".",
+                    outcome.pause().isZero() ? "" : " Writes of big keys waited " + time(outcome.pause()) + ".");
+            terminal.line("Copied " + Wording.bytes(outcome.bytes()) + ", compared " + Wording.plural(outcome.compared(), "value")
+                    + ", deleted " + Wording.plural(outcome.removed(), "leftover key") + ". The topology is at version " + outcome.revision().version() + ".");
+            terminal.line("To go back: " + command(origin, "--reverse"));
+        } else {
+            terminal.line(Styled.bold("The move is cancelled."), " The old owners serve all keys. " + deleted);
+        }
+    }
+
+    /** On standard error, so it is told beside JSON too. */
+    void problem(Outcome outcome, TopologyName origin) {
+        if (outcome.problem() != null) {
+            switch (outcome.end()) {
+                case FAILED, OVERTAKEN -> terminal.tell("clockwise move: " + outcome.problem());
+                case MOVED, CANCELLED -> terminal.warn("warning: " + outcome.problem() + "; to delete them, run " + command(origin, "--cancel"));
+            }
+        }
+    }
+
+    private static String command(TopologyName origin, String option) {
+        return "clockwise move -t " + Wording.shell(origin.toString()) + " " + option;
+    }
+
+    /** {@code 12 ms}, {@code 2.5 s}, {@code 4 min}. */
+    static String time(Duration time) {
+        long millis = time.plusNanos(999_999).toMillis();
+        return millis < 1000 ? millis + " ms" : millis < 120_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : roughly(time);
+    }
+
+    /** {@code 3 s to 12 s}. */
+    static String range(Duration soonest, Duration latest) {
+        return roughly(soonest).equals(roughly(latest)) ? "about " + roughly(latest) : roughly(soonest) + " to " + roughly(latest);
+    }
+
+    private static String roughly(Duration time) {
+        return time.toMinutes() < 2 ? (time.toSeconds() + 1) + " s" : Wording.count(time.plusSeconds(30).toMinutes()) + " min";
+    }
+}

@@ -1,0 +1,143 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The verb {@code move} on two servers without routers. At first the node "a" has the first server, and 100 keys. */
+@Timeout(120)
+class MoveCommandTest {
+
+    private final RedisServer first = RedisServer.start();
+    private final RedisServer second = RedisServer.start();
+    private final String replace = "--replace a=redis://127.0.0.1:" + second.port();
+    private final Path file;
+
+    MoveCommandTest(@TempDir Path folder) throws Exception {
+        file = Files.writeString(folder.resolve("t.yaml"), document(1, first));
+        ask(first, IntStream.range(0, 100).mapToObj(i -> " k" + i + " v").collect(Collectors.joining("", "MSET", "")));
+    }
+
+    private static String document(int version, RedisServer server) {
+        return "# mine\nclockwise: 1\nversion: " + version + "\nplacement: { type: slots, tag: '{}' }\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + server.port() + "' }]\n";
+    }
+
+    @AfterEach
+    void end() {
+        first.close();
+        second.close();
+    }
+
+    private static String ask(RedisServer server, String command) throws IOException {
+        try (Talk talk = server.connect()) {
+            String reply = talk.ask(command);
+            talk.ask("PING"); // so the pre-flight sees no client of keys, however late the server sees the close
+            return reply;
+        }
+    }
+
+    private String[] words(String line) {
+        return Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("-t", file.toString())).toArray(String[]::new);
+    }
+
+    private CommandRun run(int code, String line) {
+        CommandRun run = CommandRun.of(words(line));
+        assertThat(run.code()).as(run.text() + run.err()).isEqualTo(code);
+        return run;
+    }
+
+    private CommandRun answering(String answer) {
+        return CommandRun.typing(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)), words("move " + replace));
+    }
+
+    @Test
+    void aMachineIsExchangedAndTheKeysComeBackWithWhatWasWritten() throws Exception {
+        assertThat(run(0, "plan " + replace).text()).contains("use clockwise move");
+        assertThat(answering("yes").text()).contains("All keys of a move", "To copy: 100 keys", "Moved 100 keys").doesNotContain("no key moves");
+        assertThat(file.resolveSibling("t.yaml.version-1")).content().startsWith("# mine");
+        assertThat(ask(first, "KEYS k*")).startsWith("*0");
+        assertThat(run(0, "move --yes " + replace).text()).startsWith("Nothing to move.");
+        ask(second, "APPEND k1 w");
+
+        CommandRun back = run(0, "move --reverse --yes --json --throttle 2ms,100MB/s");
+
+        assertThat(back.json().at("/end").asString()).isEqualTo("moved");
+        assertThat(back.json().at("/outcome/keys").asInt()).isEqualTo(100);
+        assertThat(back.err()).contains("copying", "switching").doesNotContain("\r", "\u001b");
+        assertThat(ask(first, "GET k1")).contains("vw");
+        assertThat(run(0, "topology history").text()).contains("state: holding", "the move has switched");
+        run(0, "plan --zone a=east --apply");
+        assertThat(run(2, "move --reverse --yes").err()).contains("has changed since the last move");
+    }
+
+    @Test
+    void withoutConsentNothingChanges() throws Exception {
+        assertThat(answering("no").code()).isOne();
+        assertThat(run(1, "move " + replace).err()).contains("add --yes");
+        assertThat(run(1, "move --yes --placement slots").text()).contains("risk (tags)");
+        ask(second, "SET k1 theirs");
+        assertThat(run(1, "move --yes " + replace).err()).contains("add --force");
+        ask(second, "MOVE k1 2");
+        assertThat(run(2, "move --yes --force --json " + replace).json().at("/preflight/findings/0/text").asString()).contains("db2");
+        assertThat(file).hasContent(document(1, first));
+        assertThat(file.resolveSibling(".")).isDirectoryNotContaining(other -> !other.endsWith("t.yaml"));
+    }
+
+    @Test
+    void theMoveOfADeadMoverIsShownKeptAndCancelled() throws Exception {
+        Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, second));
+        try (TopologySource source = TopologySource.open(file)) {
+            source.propose(1, source.current().thenCopying(TopologyDocument.read(draft)), "test").toCompletableFuture().get();
+        }
+        ask(second, "SET k1 copy");
+        assertThat(run(0, "topology show").text()).contains("move --cancel");
+        assertThat(run(0, "plan --add b").err()).contains("a move is under way");
+        for (String other : List.of("plan --zone a=east --apply", "topology rollback 1 --yes", "topology apply --over 2 " + draft, "move --reverse --yes")) {
+            assertThat(run(2, other).err()).contains("a move is under way", "--cancel");
+        }
+        assertThat(run(1, "move " + replace).text()).contains("warning (under-way)", "warning (not-empty)");
+
+        assertThat(run(0, "move --cancel").text()).contains("The move is cancelled.", "Deleted 1 leftover key.");
+
+        assertThat(run(0, "move --cancel").text()).startsWith("No move is under way.");
+        assertThat(run(0, "topology history").text()).contains("the move was cancelled");
+        assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes").text()).contains("Moved 100 keys");
+        Files.writeString(draft, document(2, first));
+        assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes").text()).contains("risk (old-document)").doesNotContain("Moved");
+    }
+
+    @Test
+    void wrongArgumentsAreToldInOneLine() throws Exception {
+        Map.of(
+                "move", "name either",
+                "move --reverse --add b", "name either",
+                "move --reverse", "no move to reverse",
+                "move --add b", "--address b=redis://HOST:PORT",
+                "move --replace a=embedded", "no up of yours",
+                "move --replace a=ftp://u:secret@h", "address",
+                "move --remove a", "no node of positive weight",
+                "move --reverse --throttle 5", "with its unit")
+                .forEach((line, error) -> assertThat(run(2, line).err()).hasLineCount(1).contains(error).doesNotContain("secret"));
+        Path mount = Files.createDirectory(file.resolveSibling("..2026"));
+        Files.createSymbolicLink(file.resolveSibling("..data"), mount);
+        Files.createSymbolicLink(file, Files.move(file, mount.resolve("t.yaml")));
+        assertThat(run(2, "move --yes " + replace).err()).contains("ConfigMap");
+    }
+}

@@ -1,0 +1,141 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Copied;
+import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Sides;
+import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.line.Visit;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a move will cost, and what stands against it.
+ *
+ * @param keys so many keys move
+ * @param bytes they take about so much memory
+ * @param sawAll whether every key was seen; else {@code keys} is an estimate, and there may be more big keys
+ * @param bigKeys the big keys that move, the slowest first
+ * @param findings the heaviest first
+ */
+public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings) {
+
+    /** A server that one of so many last versions names may hold leftovers of a move. */
+    private static final int RECENT = 4;
+
+    /**
+     * Asks the servers that give or take keys, side by side.
+     *
+     * @param present what the source serves
+     * @param allKeys whether to look at every key in place of a sample
+     * @param options changes how nodes are reached
+     * @throws IllegalArgumentException if a node has no Redis address
+     */
+    public static Preflight of(TopologySource source, Revision present, Topology after, boolean allKeys, UnaryOperator<NodeOptions> options) {
+        MovingKeys moving = MovingKeys.of(present.topology(), after);
+        Sides sides = Sides.of(moving);
+        Set<String> taking = sides.takers().stream().map(MovingKeys::server).collect(Collectors.toSet());
+        Map<String, Survey> surveys = new ConcurrentHashMap<>();
+        List<Finding> findings = new CopyOnWriteArrayList<>(ofDocuments(present, after));
+        try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
+            Visit.each(sides.all(), node -> {
+                String server = MovingKeys.server(node);
+                try (Visit visit = new Visit(nodes, node, Long.MAX_VALUE)) {
+                    surveys.put(server, Survey.of(visit, present, moving, taking.contains(server), allKeys));
+                } catch (Stop e) {
+                    findings.add(noAnswer(node, String.valueOf(e.getMessage())));
+                }
+            });
+        }
+        if (surveys.size() < sides.all().size()) {
+            return new Preflight(0, 0, false, List.of(), List.of()).with(findings);
+        }
+        Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
+        List<Survey> givers = sides.givers().stream().map(survey).toList();
+        List<Survey> takers = sides.takers().stream().map(survey).toList();
+        findings.addAll(new Checks(present, givers, takers, node -> wasOurs(node, source, present)).run());
+        return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
+    }
+
+    private static Preflight cost(List<KeySample> samples, List<Node> takers) {
+        return new Preflight(
+                samples.stream().flatMapToLong(sample -> takers.stream().mapToLong(sample::keysTo)).sum(),
+                samples.stream().flatMapToLong(sample -> takers.stream().mapToLong(sample::bytesTo)).sum(),
+                samples.stream().allMatch(KeySample::isWhole),
+                samples.stream().flatMap(sample -> sample.big().stream()).sorted(Comparator.comparing(BigKey::copyTime).reversed()).toList(),
+                List.of());
+    }
+
+    /** A member of a cluster does not even let the greeting read the fence. */
+    private static Finding noAnswer(Node node, String problem) {
+        return problem.matches(".*(CLUSTERDOWN|MOVED) .*")
+                ? Checks.cluster(node)
+                : new Finding(Finding.Level.REFUSED, "no-answer", problem);
+    }
+
+    private static List<Finding> ofDocuments(Revision present, Topology after) {
+        List<Finding> findings = new ArrayList<>();
+        int replicas = Math.max(present.topology().replicas(), after.replicas());
+        if (replicas > 1) {
+            findings.add(new Finding(Finding.Level.REFUSED, "copies",
+                    "the topology has replicas: " + replicas + ", and a move keeps each key on one node: if no client keeps copies, set replicas: 1 first"));
+        }
+        if (present.state() != Revision.State.PLAIN) {
+            findings.add(new Finding(Finding.Level.WARNING, "under-way",
+                    "a move is under way (version " + present.version() + " is " + present.state().word() + "): this one takes its place, and its mover stops if it still runs"));
+        }
+        return findings;
+    }
+
+    private static boolean wasOurs(Node node, TopologySource source, Revision present) {
+        String server = Nodes.place(node);
+        Predicate<Revision> names = revision -> Stream.concat(Stream.of(revision.topology()), revision.next().stream())
+                .flatMap(topology -> topology.nodes().stream())
+                .anyMatch(each -> Nodes.place(each).equalsIgnoreCase(server));
+        return names.test(present)
+                || source.history(present.version() - RECENT, present.version()).stream().map(HistoryEntry::revision).anyMatch(names);
+    }
+
+    /** The same with more findings. */
+    public Preflight with(List<Finding> more) {
+        return new Preflight(keys, bytes, sawAll, bigKeys, Stream.concat(findings.stream(), more.stream())
+                .sorted(Comparator.comparing(Finding::level).thenComparing(Finding::name).thenComparing(Finding::text))
+                .toList());
+    }
+
+    /** Whether a finding has this level. */
+    public boolean has(Finding.Level level) {
+        return findings.stream().anyMatch(finding -> finding.level() == level);
+    }
+
+    /** About so long the copy takes on a fast network with idle servers. */
+    public Duration copyTime(Throttle throttle) {
+        Duration free = bigKeys.stream().map(BigKey::copyTime).reduce(Copied.estimate(keys, bytes), Duration::plus);
+        return Collections.max(List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
+    }
+
+    private static Duration atRate(long amount, long perSecond) {
+        return Duration.ofMillis(perSecond == 0 ? 0 : 1000 * amount / perSecond);
+    }
+}

@@ -1,0 +1,171 @@
+package dev.clockwise.mover.preflight;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Visit;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The node "a" gets another server. So all keys move. */
+@Timeout(120)
+class PreflightTest {
+
+    private final List<RedisServer> servers = new ArrayList<>();
+
+    private RedisServer server(String... options) throws Exception {
+        servers.add(RedisServer.start(options));
+        return servers.get(servers.size() - 1);
+    }
+
+    @AfterEach
+    void end() {
+        servers.forEach(RedisServer::close);
+    }
+
+    /** It ends with PING, so the server does not list it as a client of keys while it closes. */
+    private static void run(RedisServer server, String script) throws IOException {
+        try (Talk talk = server.connect()) {
+            talk.send("EVAL", script, "0");
+            assertThat(talk.read()).asString(StandardCharsets.UTF_8).doesNotStartWith("-");
+            talk.ask("PING");
+        }
+    }
+
+    private static RedisServer filled(RedisServer server, int keys) throws IOException {
+        run(server, "for i = 1, " + keys + " do redis.call('SET', 'k' .. i, string.rep('v', 1000)) end");
+        return server;
+    }
+
+    private static Preflight check(RedisServer from, String to, boolean allKeys) {
+        Node node = Node.of("a").withAddress("127.0.0.1:" + from.port());
+        TopologySource source = new FixedTopologySource(Topology.of(node));
+        return Preflight.of(source, source.current(), Topology.of(node.withAddress(to)), allKeys, options -> options);
+    }
+
+    private static Preflight check(RedisServer from, RedisServer to) {
+        return check(from, "127.0.0.1:" + to.port(), false);
+    }
+
+    private static String told(Preflight preflight) {
+        return preflight.findings().stream()
+                .filter(finding -> !finding.text().startsWith("no router"))
+                .map(finding -> finding.level() + " " + finding.name() + ": " + finding.text())
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void aSampleGivesTheCostAndNothingIsWritten() throws Exception {
+        RedisServer from = filled(server(), 5000);
+        RedisServer to = server();
+        Preflight preflight = check(from, to);
+        assertThat(told(preflight)).isEmpty();
+        assertThat(preflight.sawAll()).isFalse();
+        assertThat(preflight.keys()).isEqualTo(5000);
+        assertThat(preflight.bytes()).isBetween(5_000_000L, 6_000_000L);
+        assertThat(preflight.copyTime(new Throttle(Duration.ofMillis(1), 100, 0))).hasSeconds(50);
+        assertThat(check(from, "127.0.0.1:" + to.port(), true).sawAll()).isTrue();
+        try (Talk talk = to.connect()) {
+            assertThat(talk.ask("INFO persistence")).contains("rdb_changes_since_last_save:0");
+        }
+    }
+
+    @Test
+    void unexplainedMemoryLeadsToTheBigKey() throws Exception {
+        RedisServer from = filled(server(), 5000);
+        run(from, "for i = 1, 20000 do redis.call('HSET', 'big', i, string.rep('v', 1000)) end");
+        Preflight preflight = check(from, server());
+        assertThat(preflight.sawAll()).isTrue();
+        assertThat(preflight.bigKeys()).extracting(BigKey::name).containsExactly("big");
+    }
+
+    @Test
+    void serversThatCannotTakePartAreRefused() throws Exception {
+        RedisServer from = server();
+        assertThat(told(check(from, "127.0.0.1:1", false))).startsWith("REFUSED no-answer");
+        assertThat(told(check(from, "localhost:" + from.port(), false))).startsWith("REFUSED same-server");
+        assertThat(told(check(from, server("--replicaof", "127.0.0.1", "1")))).startsWith("REFUSED replica");
+        assertThat(told(check(from, server("--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.take(1).get(0))))).startsWith("REFUSED cluster");
+        assertThat(told(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
+                .startsWith("REFUSED rights").contains("forbids CLIENT KILL, RESTORE:");
+        run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
+        assertThat(told(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
+    }
+
+    @Test
+    void onlyACacheMayRunFull() throws Exception {
+        RedisServer small = server("--maxmemory", "3mb", "--maxmemory-policy", "allkeys-lru");
+        assertThat(told(check(filled(server("--appendonly", "yes"), 4000), small)))
+                .contains("RISK memory", "WARNING eviction", "WARNING persistence");
+        assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
+                .startsWith("WARNING memory").hasLineCount(1);
+    }
+
+    @Test
+    void aServerOfSomebodyElseIsARisk() throws Exception {
+        RedisServer to = filled(server(), 7);
+        try (Talk client = to.connect(); Talk monitor = to.connect(); Talk router = to.connect()) {
+            client.ask("GET k1");
+            monitor.ask("INFO");
+            router.ask("CLIENT SETNAME other/0123abcd,version:1");
+            router.ask("GET k1");
+            assertThat(told(check(server(), to)))
+                    .contains("RISK not-empty: the move deletes 7 keys", "RISK clients", "routers, 127.0.0.1:" + client.localPort() + " (get):", "RISK routers", "other/0123abcd");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, WARNING routers", "1, RISK routers", "2, RISK routers"})
+    void aRouterThatFollowsSomethingElseIsNamed(int version, String finding) throws Exception {
+        RedisServer from = server();
+        try (Talk router = from.connect()) {
+            router.ask("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0");
+            assertThat(told(check(from, server()))).startsWith(finding).contains("r/0123abcd");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7.0.15, 6.2.11, RISK", "6.2.11, 7.0.15, WARNING", "7.0.15, 7.0.1, ''", "7.4.0, 7.2.4/8.0.1, RISK", "7.2.4/9.0.0, 7.4.0, RISK", "7.0.15, 6.0.9, REFUSED"})
+    void dumpsGoOnlyToTheSameOrANewerVersion(String from, String to, String levels) {
+        Node old = Node.of("a").withAddress("from:1");
+        Node heir = old.withAddress("to:1");
+        MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(heir));
+        try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
+            KeySample none = new KeySample(new Visit(nodes, old, 0), moving, 0);
+            assertThat(new Checks(Revision.of(Topology.of(old)), List.of(survey(old, from, none)), List.of(survey(heir, to, none)), node -> true)
+                    .run().stream().filter(finding -> finding.name().equals("version"))
+                    .map(finding -> finding.level().name()).findFirst().orElse("")).isEqualTo(levels);
+        }
+    }
+
+    /** The version of Valkey follows a slash. */
+    private static Survey survey(Node node, String version, KeySample keys) {
+        Map<String, String> fields = new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));
+        if (version.contains("/")) {
+            fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
+        }
+        return new Survey(node, fields, null, List.of(), List.of(), List.of(), keys);
+    }
+}
