@@ -26,7 +26,7 @@
  * {@code redis.ReplyJoins} puts the values into the order of the keys.
  *
  * <p><b>A topology change</b> has four steps, and {@code fleet.Fleet.change} shows them. {@code FleetLoop} does the work in
- * each event loop.
+ * each event loop. During a move, {@code route.Holds} says which commands wait, and {@code redis.HeldCommands} keeps them.
  */
 @NullMarked
 package dev.clockwise.router;

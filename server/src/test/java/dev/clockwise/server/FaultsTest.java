@@ -209,20 +209,17 @@ class FaultsTest {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** The node begins to hear between two commands of it: what comes late must not be done outside of it. */
+    /** The node begins to hear after the client was told of the failure: nothing must be done late. */
     @Test
     void aTransactionOfWhichACommandFailedIsNotDone() throws Exception {
         String key = keyOf("a");
         try (Talk client = fleet.talk()) {
             proxy.become(Fault.DEAF);
             assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(client.ask("SET " + key + " 1")).startsWith("-").contains("node \"a\"");
+            assertThat(client.ask("SET " + key + " 1")).isEqualTo("+QUEUED\r\n");
+            assertThat(client.ask("RPUSH {" + key + "}l v")).isEqualTo("+QUEUED\r\n");
+            assertThat(client.ask("EXEC")).startsWith("-EXECABORT ").contains("node \"a\"");
             proxy.become(Fault.NONE);
-            /* However long it takes until the node answers again. */
-            for (int i = 0; i < 20; i++) {
-                assertThat(client.ask("RPUSH {" + key + "}l v")).doesNotStartWith(":");
-            }
-            assertThat(client.ask("EXEC")).startsWith("-EXECABORT ");
             await().atMost(BOUND).until(() -> client.ask("EXISTS " + key + " {" + key + "}l"), ":0\r\n"::equals);
             assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
             assertThat(client.ask("SET " + key + " 2")).isEqualTo("+QUEUED\r\n");

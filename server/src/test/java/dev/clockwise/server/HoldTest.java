@@ -2,6 +2,8 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import dev.clockwise.topology.file.FileStore;
@@ -259,6 +261,20 @@ class HoldTest extends OnTwoServers {
         switchOver();
 
         assertThat(client.ask("SCAN " + cursor)).contains(moves);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copiesAreNoOldValues(boolean skipped) throws Exception {
+        second.ask("SET " + moves + " copy");
+        if (skipped) {
+            fleet.serve(overdue().then(overdue().next().orElseThrow()));
+        } else {
+            copy();
+            switchOver();
+        }
+        assertThat(count(second, "cmdstat_scan")).isZero();
+        assertThat(fleet.json("/topology").get("oldValues").toString()).doesNotContain("\"b\"");
     }
 
     @Test

@@ -65,6 +65,7 @@ class LateBytesTest {
 
     private Talk transaction(TestFleet fleet, String value) throws IOException {
         Talk client = client(fleet);
+        assertThat(client.ask("WATCH other")).as("it gets its connection").isEqualTo(OK);
         assertThat(client.ask("MULTI")).isEqualTo(OK);
         assertThat(client.ask("SET k " + value)).isEqualTo("+QUEUED\r\n");
         return client;
@@ -89,7 +90,7 @@ class LateBytesTest {
     }
 
     private void lateBytesChangeNothing() throws IOException {
-        assertThat(direct.ask("CLIENT LIST")).as("old transactions at the node").doesNotContain(" multi=1 ");
+        assertThat(direct.ask("CLIENT LIST")).as("old transactions at the node").doesNotContain(" cmd=watch ");
         network.become(Fault.NONE);
         assertThat(direct.ask("GET k")).contains("new");
     }

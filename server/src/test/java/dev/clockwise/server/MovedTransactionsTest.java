@@ -113,6 +113,16 @@ class MovedTransactionsTest extends OnTwoServers {
     }
 
     @Test
+    void execTellsWhatTheNodeRefused() throws Exception {
+        first.ask("ACL SETUSER default -incr");
+        begin(stays);
+        assertThat(client.ask("EXEC")).startsWith("-EXECABORT").contains("NOPERM");
+        first.ask("ACL SETUSER default +incr -multi");
+        begin(stays);
+        assertThat(client.ask("EXEC")).startsWith("-OUTCOMEUNKNOWN").contains("refused MULTI");
+    }
+
+    @Test
     void aTransactionWhoseKeysStayIsExecuted() throws Exception {
         assertThat(client.ask("WATCH " + stays)).isEqualTo(OK);
         begin(stays);

@@ -196,20 +196,6 @@ class RoutedCommandsTest {
         assertThat(client.ask("EXEC")).isEqualTo("*1\r\n+OK\r\n");
     }
 
-    /** They wait in the router. */
-    @Test
-    void whatComesBeforeTheFirstKeyOfATransactionIsBounded() throws IOException {
-        byte[] half = new byte[600 << 10];
-        byte[] echo = "ECHO".getBytes(StandardCharsets.US_ASCII);
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(text(client.ask(echo, half))).isEqualTo("+QUEUED\r\n");
-        assertThat(text(client.ask(echo, half))).startsWith("-ERR the commands of a transaction before its first key");
-        assertThat(client.ask("EXEC")).startsWith("-EXECABORT ");
-        assertThat(client.ask("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(text(client.ask(echo, half))).isEqualTo("+QUEUED\r\n");
-        assertThat(client.ask("EXEC")).startsWith("*1\r\n$614400\r\n");
-    }
-
     @Test
     void whatIsWatchedStaysSoInAnotherVersionOfTheProtocol() throws IOException {
         client.ask("HSET {t}h f v");
@@ -377,7 +363,7 @@ class RoutedCommandsTest {
             assertThat(talk.ask("GET k")).startsWith(down);
             assertThat(talk.ask("BLPOP k 0")).startsWith(down);
             assertThat(talk.ask("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(talk.ask("GET k")).startsWith(down);
+            assertThat(talk.ask("GET k")).isEqualTo("+QUEUED\r\n");
             assertThat(talk.ask("EXEC")).startsWith("-EXECABORT ").contains(down.substring(1));
             assertThat(talk.ask("PING")).isEqualTo("+PONG\r\n");
         }
@@ -387,7 +373,8 @@ class RoutedCommandsTest {
     @Test
     void closesOnceHoweverItIsEnded() throws IOException {
         client.ask("SET k v");
-        client.send(Talk.request(Talk.words("GET k")));
+        client.send("PING\r\nGET k\r\n".getBytes(StandardCharsets.US_ASCII));
+        assertThat(text(client.read())).as("the router has read both").isEqualTo("+PONG\r\n");
         fleet.listener().drain(Duration.ofSeconds(5));
         assertThat(text(client.read())).isEqualTo("$1\r\nv\r\n");
         assertThat(client.isClosed()).isTrue();

@@ -3,6 +3,7 @@ package dev.clockwise.server;
 import static dev.clockwise.server.TaughtNode.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.awaitility.Awaitility.await;
 import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ class VocabularyTest {
             fleet.change(fleet.topology().plus(TestFleet.node('b', b.port())));
             asks(client, "FOO.SET k value", "+FOO");
             assertThat(client.ask("GET k")).isEqualTo("$-1\r\n");
-            assertThat(a.questions()).isEqualTo(1);
+            await().untilAsserted(() -> assertThat(a.questions()).isEqualTo(1));
             assertThat(b.questions()).isEqualTo(1);
         }
     }

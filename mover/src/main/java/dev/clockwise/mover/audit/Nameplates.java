@@ -61,13 +61,20 @@ public final class Nameplates implements AutoCloseable {
 
     /** Begins to show them. Each second, plates are replaced whose connections broke. Call it once. */
     public void start() {
-        router.watch((next, placement) -> coming(next), this::refresh);
+        router.watch((next, placement) -> coming(next), this::changed);
         timer = router.loop().scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
     }
 
     private CompletableFuture<?> coming(Revision next) {
         latest = next;
         return show().orTimeout(1, TimeUnit.SECONDS);
+    }
+
+    /** Commands that wait for a move come first. During a hold the next tick is early enough. */
+    private void changed() {
+        if (router.revision().deadline().isEmpty()) {
+            router.loop().execute(this::refresh);
+        }
     }
 
     private void tick() {

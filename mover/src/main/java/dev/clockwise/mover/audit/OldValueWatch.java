@@ -52,6 +52,9 @@ public final class OldValueWatch {
 
     private CompletableFuture<?> prepare(Revision next, Placement after) {
         changed();
+        if (mayHideASwitch(router.revision(), next)) {
+            return CompletableFuture.completedFuture(null);
+        }
         Placement before = router.placement();
         CompletableFuture<OldValues> earlier = latest;
         CompletableFuture<OldValues> search = CompletableFuture.supplyAsync(
@@ -61,6 +64,16 @@ public final class OldValueWatch {
                         List.of(), active(after).stream().map(Node::id).toList()));
         coming = new Change(next.version(), search);
         return search;
+    }
+
+    /**
+     * The copies of a move are no old values. A switch that the router expects does not come here, but it may have skipped
+     * one. A move takes at least three versions for one epoch.
+     */
+    private static boolean mayHideASwitch(Revision served, Revision next) {
+        long versions = next.version() - served.version();
+        long epochs = next.topology().epoch() - served.topology().epoch();
+        return served.next().isPresent() ? versions > 1 : versions - epochs >= 2;
     }
 
     private void changed() {

@@ -65,6 +65,10 @@ final class Topic {
     private CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Map<SubscriberConnection, Place> places = new LinkedHashMap<>();
     private boolean leavingLater;
+
+    /** A node stopped being a home while the timer ran. It must get its full time too. */
+    private boolean leftMeanwhile;
+
     private boolean over;
 
     /**
@@ -137,7 +141,10 @@ final class Topic {
 
     /** Its messages are to come from {@code homes}, and after a move from {@code coming}. Other nodes are left later. */
     void placeAt(List<SubscriberConnection> homes, List<SubscriberConnection> coming) {
-        places.forEach((feed, place) -> place.home = homes.contains(feed));
+        places.forEach((feed, place) -> {
+            leftMeanwhile |= leavingLater && place.home && !homes.contains(feed);
+            place.home = homes.contains(feed);
+        });
         for (SubscriberConnection feed : homes) {
             if (!over && !places.containsKey(feed)) {
                 Place place = new Place();
@@ -184,6 +191,11 @@ final class Topic {
 
     /** Leaves the nodes whose topic this was, unless it has become theirs again. */
     private void leaveOthers() {
+        if (leftMeanwhile) {
+            leftMeanwhile = false;
+            hub.later(this::leaveOthers);
+            return;
+        }
         leavingLater = false;
         if (over || !isReady()) {
             return;

@@ -279,6 +279,9 @@ final class Transaction {
         /** The first error of a command before it. The client was told QUEUED, so it hears of the error now. */
         private String cause = "";
 
+        /** Whether the node has accepted MULTI. Else it has taken each command by itself. */
+        private boolean begun;
+
         Exec(NodeConnection to, PendingReply pending, boolean reusable, boolean scripted) {
             super(pending, Ask.frame("EXEC"), false);
             this.to = to;
@@ -294,6 +297,7 @@ final class Transaction {
                         if (to.protocol().isError(reply)) {
                             note(Failure.shown(reply.toString(StandardCharsets.UTF_8).substring(1)));
                         }
+                        begun |= cause.isEmpty();
                     },
                     failure -> {
                         note(failure.error());
@@ -311,7 +315,11 @@ final class Transaction {
         @Override
         protected void answered(ByteBuf reply) {
             giveBack(to, reusable && !(scripted && mayHoldError(reply)), reply);
-            if (!cause.isEmpty() && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
+            if (!begun) {
+                reply.release();
+                pending.error(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
+                        + "), so the commands may have been done one by one: allow MULTI there");
+            } else if (!cause.isEmpty() && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
                 reply.release();
                 pending.error(DISCARDED + " " + cause);
             } else {

@@ -56,7 +56,8 @@ class CommandsMarkdownTest {
             | `OUTCOMEUNKNOWN` | it was sent, and then the connection was lost, or no reply came in time (`timeouts.reply`): nobody knows whether it was done. Reads get this only when a second try failed too | where doing it twice does no harm: `SET` yes, `INCR` no |
             | `CROSSNODE` | its keys are at several nodes: nothing was sent | no: give the keys one hash tag, or send a command for each |
             | `BUSY` | the node runs a script: nothing was done | yes, when the script has ended |
-            | `EXECABORT` | a command of the transaction failed, or one of its keys moved: none of it was done | yes |
+            | `TRYAGAIN` | a [move](router.md#during-a-move) held it too long, or the router learned of the move too late: nothing was done | yes, after a moment |
+            | `EXECABORT` | a command of the transaction failed, or its keys were parted: none of it was done | yes |
             | `NOAUTH`, `WRONGPASS` | as in Redis, by the router's users | after login |
             | `ERR` | refused, for the reason that follows: nothing was sent | no |
 
