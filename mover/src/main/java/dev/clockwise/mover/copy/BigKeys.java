@@ -125,7 +125,7 @@ final class BigKeys {
                 source.changes().add(key);
                 return done();
             }
-            if (copy.length() != original.length() && pieces.firstExpiry() == Long.MAX_VALUE) {
+            if (copy.length() != original.length()) {
                 // Fields may have expired, or the copy was evicted. It stays stale.
                 source.changes().add(key);
                 return target.check();

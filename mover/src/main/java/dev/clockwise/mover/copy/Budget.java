@@ -65,7 +65,7 @@ final class Budget {
 
     void tookBehindBatch(long nanos) {
         size *= nanos - aloneNanos > delayNanos ? SHRINK : GROW;
-        size = Math.max((double) usual / RANGE, Math.min(size, Math.min(MOST_MICROS, usual * RANGE)));
+        size = Math.max(usual / 2.0, Math.min(size, Math.min(MOST_MICROS, usual * RANGE)));
     }
 
     int size() {

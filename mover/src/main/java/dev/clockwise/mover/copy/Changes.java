@@ -64,7 +64,8 @@ final class Changes {
         return new Server(nodes.tracking(node, pushes, lost), halt);
     }
 
-    CompletableFuture<?> track() {
+    CompletableFuture<?> track(Nodes nodes) {
+        tracking.keepAlive(nodes);
         return tracking.ask("CLIENT", "TRACKING", "ON", "BCAST").thenCompose(on -> readCounters());
     }
 

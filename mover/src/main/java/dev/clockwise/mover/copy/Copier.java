@@ -92,7 +92,7 @@ public final class Copier implements AutoCloseable {
         return step(() -> atSources(Source::open)
                 .thenCompose(open -> {
                     boolean caches = sources.values().stream().allMatch(Source::isCache);
-                    return sideBySide(targets.values(), target -> target.watch(caches));
+                    return sideBySide(targets.values(), target -> target.watch(nodes, caches));
                 })
                 .thenCompose(watching -> {
                     begun = nodes.nanoTime();

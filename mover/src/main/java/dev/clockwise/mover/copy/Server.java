@@ -1,11 +1,13 @@
 package dev.clockwise.mover.copy;
 
+import static dev.clockwise.mover.copy.Steps.repeatWhile;
 import static dev.clockwise.mover.copy.Words.command;
 import static dev.clockwise.mover.copy.Words.listOf;
 import static dev.clockwise.mover.copy.Words.numberOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.mover.line.Line;
+import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.wire.resp.Value;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A line to a server that is silent after a {@link Halt}. */
 record Server(Line line, Halt halt) {
+    private static final long IDLE_NANOS = 500_000_000;
 
     /** An error reply is a value. */
     CompletableFuture<Value> send(byte[][] words) {
@@ -44,6 +47,11 @@ record Server(Line line, Halt halt) {
             return new Stop(why + "; it needs the Redis version of the old node, or a newer one");
         }
         return error.startsWith("BUSY ") || error.startsWith("LOADING") ? Stop.doubt(why) : new Stop(why);
+    }
+
+    /** Sends a PING now and then, until the halt. A server with a {@code timeout} closes idle connections. */
+    void keepAlive(Nodes nodes) {
+        CompletableFuture<?> unused = repeatWhile(() -> true, () -> nodes.pause(IDLE_NANOS).thenCompose(idle -> send(command("PING"))));
     }
 
     /** The server's clock, in milliseconds. */

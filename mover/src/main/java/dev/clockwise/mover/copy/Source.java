@@ -85,7 +85,8 @@ final class Source {
 
     /** Begins to track, and learns the server's size, policy and clock. */
     CompletableFuture<Void> open() {
-        return changes.track()
+        server.keepAlive(shared.nodes());
+        return changes.track(shared.nodes())
                 .thenCompose(on -> server.ask("DBSIZE").thenAcceptBoth(server.section("memory"), (keys, memory) -> {
                     size = numberOf(keys);
                     cache = !memory.getOrDefault("maxmemory", "0").equals("0") && !"noeviction".equals(memory.get("maxmemory_policy"));

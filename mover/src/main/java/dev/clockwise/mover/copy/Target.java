@@ -32,7 +32,9 @@ final class Target {
     }
 
     /** Begins to watch for flushes and evictions. Evictions are allowed only if the keys come from caches. */
-    CompletableFuture<Void> watch(boolean fromCaches) {
+    CompletableFuture<Void> watch(Nodes nodes, boolean fromCaches) {
+        server.keepAlive(nodes);
+        tracking.keepAlive(nodes);
         mayEvict = fromCaches;
         return tracking.ask("CLIENT", "TRACKING", "ON", "OPTIN")
                 .thenCompose(on -> evictions())

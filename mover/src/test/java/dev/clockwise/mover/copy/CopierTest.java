@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +119,14 @@ class CopierTest extends TwoServers {
     }
 
     @Test
+    void idleLinesAreKeptAlive() {
+        copier.copy().join();
+        for (Talk talk : List.of(atSource, atTarget)) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> talk.ask("CLIENT LIST").split("cmd=ping", -1).length == 3);
+        }
+    }
+
+    @Test
     void namesTakeBoundedMemory() throws IOException {
         times(5_000, "SET k# #");
         Copier small = copier(Throttle.DEFAULT, 200_000);
@@ -148,7 +157,7 @@ class CopierTest extends TwoServers {
         Budget budget = new Budget(nodes, new Server(nodes.line(from), new Halt()), new Throttle(Duration.ofNanos(300_000), 0, 0));
         budget.tookAlone(5_000_000);
         IntStream.range(0, 50).forEach(turn -> budget.tookBehindBatch(5_400_000));
-        assertThat(budget.size()).isEqualTo(100);
+        assertThat(budget.size()).isEqualTo(150);
         IntStream.range(0, 50).forEach(turn -> budget.tookBehindBatch(5_200_000));
         assertThat(budget.size()).isEqualTo(900);
     }

@@ -87,7 +87,7 @@ public final class ValueParser {
             case ':' -> number(line());
             case ',', '(' -> new Value.Decimal(line());
             case '#' -> new Value.Truth(line().equals("t"));
-            case '$' -> blob(line());
+            case '$' -> blob();
             case '=' -> new Value.Text(verbatim());
             case '!' -> new Value.Error(new String(bytes(Integer.parseInt(line())), StandardCharsets.UTF_8));
             case '%' -> values(type, line(), 2);
@@ -107,8 +107,20 @@ public final class ValueParser {
         }
     }
 
-    private Value blob(String length) {
-        return length.equals("-1") ? new Value.Nothing() : new Value.Text(bytes(Integer.parseInt(length)));
+    /** Most values are blobs, so their length is read without a text. */
+    private Value blob() {
+        int at = in.readerIndex();
+        int length = 0;
+        for (byte digit = in.getByte(at); digit != '\r'; digit = in.getByte(++at)) {
+            if (digit == '-') {
+                line();
+                return new Value.Nothing();
+            }
+            length = 10 * length + digit - '0';
+        }
+        byte[] bytes = new byte[length];
+        in.getBytes(at + 2, bytes).readerIndex(at + length + 4);
+        return new Value.Text(bytes);
     }
 
     /** A text behind its kind, such as {@code txt:}. */
