@@ -43,14 +43,15 @@ final class HeldCommands {
     }
 
     /** Tries all again. */
-    void resumeAll(RoutingTable table) {
+    void resumeAll() {
         for (RedisClient client : List.copyOf(held.keySet())) {
-            resume(client, table);
+            resume(client);
         }
     }
 
     /** Tries the command of a client again, if it has one here. */
-    void resume(RedisClient client, RoutingTable table) {
+    void resume(RedisClient client) {
+        RoutingTable table = loop.table();
         Held command = held.remove(client);
         if (command == null) {
             return;

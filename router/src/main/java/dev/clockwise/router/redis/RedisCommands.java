@@ -70,7 +70,7 @@ public final class RedisCommands {
     private void tableChanged(RoutingTable now) {
         List.copyOf(here).forEach(client -> client.transaction().tableChanged(now));
         blocking.tableChanged(now);
-        held.resumeAll(now);
+        held.resumeAll();
     }
 
     /** A client has come. {@code limits} bound each of its requests, and {@code sink} takes its replies. */

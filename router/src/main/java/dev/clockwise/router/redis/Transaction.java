@@ -222,7 +222,7 @@ final class Transaction {
         NodeConnection to = pinned;
         if (!to.isReady() && !to.isClosed()) {
             CompletableFuture<?> unused =
-                    to.connectNow().thenRunAsync(() -> held.resume(client, loop.table()), loop.loop());
+                    to.connectNow().thenRunAsync(() -> held.resume(client), loop.loop());
             throw new HeldException();
         }
         return to;
