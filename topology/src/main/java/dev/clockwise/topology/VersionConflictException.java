@@ -13,7 +13,8 @@ public final class VersionConflictException extends RuntimeException {
     private final transient Revision actual;
     private final transient List<HistoryEntry> since;
 
-    VersionConflictException(String source, long expected, Revision actual, List<HistoryEntry> since) {
+    /** A refusal by the source with that name. */
+    public VersionConflictException(String source, long expected, Revision actual, List<HistoryEntry> since) {
         super(Wording.plain(source) + ": the topology must be at version " + expected
                 + " for this change (was at version " + actual.version() + author(since)
                 + "): read it again and decide anew; nothing was changed");

@@ -1,0 +1,124 @@
+package dev.clockwise.mover.simulation;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.move.Step;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.redis.Admission;
+import dev.clockwise.router.redis.RedisCommands;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.topology.document.Revision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** All who take part in one run. */
+final class Cast {
+    static final List<String> HOSTS = List.of("a", "b", "c");
+
+    /** A router, and its door for clients in each of its loops. */
+    record RunningRouter(Program program, Fleet fleet, List<RedisCommands> doors) {}
+
+    record RunningMover(Program program, Mover mover) {}
+
+    final World world;
+    final Sabotage sabotage;
+    final Cues cues;
+    final ModelStore store;
+    final Traffic traffic;
+    final List<ModelServer> servers;
+    final List<RunningRouter> routers = new ArrayList<>();
+    final List<RunningMover> movers = new ArrayList<>();
+    final List<Outcome> outcomes = new ArrayList<>();
+
+    private int programs;
+
+    Cast(World world, Topology first, @Nullable Rule without) {
+        this.world = world;
+        this.sabotage = new Sabotage(this, without);
+        this.cues = new Cues(world);
+        this.store = new ModelStore(world, sabotage, first);
+        this.servers = HOSTS.stream().map(host -> new ModelServer(world, host)).toList();
+        this.traffic = new Traffic(world, routers, sabotage);
+    }
+
+    ModelServer server(String host) {
+        return servers.get(HOSTS.indexOf(host));
+    }
+
+    ModelServer server(Node node) {
+        return server(NodeAddress.of(node).host());
+    }
+
+    /** The server that owns a key by the newest document. */
+    ModelServer owner(String key) {
+        return server(Placement.of(store.newest().topology()).owner(key));
+    }
+
+    /** Starts a router from a document that may be old, as its local copy may be. */
+    void startRouter(Revision known) {
+        Program program = new Program(this, "router" + ++programs, 1 + world.below(2), known);
+        world.tell("#", program, "starts with version", known.version());
+        FleetOptions options = FleetOptions.of(program.named(NodeOptions.of("router")));
+        RedisRouter router = new RedisRouter(program.source, program, options, FailurePolicy.STAND_IN_LIFE);
+        RunningRouter running = new RunningRouter(
+                program, router.fleet(), router.fleet().loops().stream().map(loop -> router.commands(loop, Admission.OPEN)).toList());
+        routers.add(running);
+        program.end.then(() -> routers.remove(running));
+    }
+
+    boolean areNodesUp() {
+        return routers.stream().flatMap(router -> router.fleet().statuses().stream()).noneMatch(status -> status.state() == NodeState.DOWN);
+    }
+
+    void move(Topology target) {
+        Topology before = store.newest().topology();
+        startMover("mover", mover -> mover.move(before, target));
+    }
+
+    void cancel() {
+        startMover("remover", Mover::cancel);
+    }
+
+    private void startMover(String kind, Function<Mover, Outcome> work) {
+        Program program = new Program(this, kind + ++programs, 1, store.newest());
+        program.step = Step.BEGIN;
+        MoveOptions options = MoveOptions.of(kind).withNodes(program::named).withProgress(new Progress() {
+            @Override
+            public void step(Step step) {
+                world.tell("#", program, "begins", step);
+                program.step = step;
+                traffic.burst();
+                cues.stepping(program);
+                program.await(CompletableFuture.completedFuture(step)); // a stall or a kill strikes here
+            }
+
+            @Override
+            public void note(String line) {
+                world.tell("#", program, "notes:", line);
+            }
+        });
+        RunningMover running = new RunningMover(program, new Mover(program.source, options, program, program::await));
+        movers.add(running);
+        program.end.then(() -> movers.remove(running));
+        world.start(program.toString(), () -> {
+            Outcome outcome = work.apply(running.mover());
+            world.tell("#", program, "ends:", outcome.end(), Objects.toString(outcome.problem(), ""));
+            outcomes.add(outcome);
+            program.kill();
+        });
+    }
+}

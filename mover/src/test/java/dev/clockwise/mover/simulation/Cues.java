@@ -1,0 +1,82 @@
+package dev.clockwise.mover.simulation;
+
+import dev.clockwise.mover.move.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Lets faults begin and end at the steps of the protocol. So they do not depend on how long a step takes. */
+final class Cues {
+    private static final long LONGEST = 8 * World.SECONDS;
+
+    private record AtStep(Step step, Consumer<Program> work) {}
+
+    private record AtCommand(BiPredicate<Wire, Command> meant, Consumer<Wire> work) {}
+
+    private final World world;
+    private final List<AtStep> atSteps = new ArrayList<>();
+    private final List<AtCommand> atCommands = new ArrayList<>();
+    private final List<Gate> gates = new ArrayList<>();
+
+    Cues(World world) {
+        this.world = world;
+    }
+
+    /** Runs once, when the next mover is about to take the step. */
+    void at(Step step, Consumer<Program> work) {
+        atSteps.add(new AtStep(step, work));
+    }
+
+    /** Runs once, just before such a command leaves. */
+    void before(BiPredicate<Wire, Command> meant, Consumer<Wire> work) {
+        atCommands.add(new AtCommand(meant, work));
+    }
+
+    void stepping(Program mover) {
+        take(atSteps, cue -> cue.step() == mover.step).forEach(cue -> cue.work().accept(mover));
+    }
+
+    void sending(Wire wire, Command command) {
+        take(atCommands, cue -> cue.meant().test(wire, command)).forEach(cue -> cue.work().accept(wire));
+    }
+
+    private static <T> List<T> take(List<T> cues, Predicate<T> due) {
+        List<T> taken = new ArrayList<>();
+        cues.removeIf(cue -> due.test(cue) && taken.add(cue));
+        return taken;
+    }
+
+    Gate millis(long least, long most) {
+        return after(world.between(least * World.MILLIS, most * World.MILLIS));
+    }
+
+    /** It opens when the next mover takes one of the steps, chosen by chance. */
+    Gate until(Step... steps) {
+        Gate gate = untilTheEnd();
+        at(world.oneOf(List.of(steps)), mover -> gate.open());
+        return gate;
+    }
+
+    /** It opens at the end of the round, or after more time than any timeout. */
+    Gate untilTheEnd() {
+        return after(LONGEST);
+    }
+
+    private Gate after(long nanos) {
+        Gate gate = new Gate();
+        gates.add(gate);
+        world.after(nanos, gate::open);
+        return gate;
+    }
+
+    /** Ends all faults. */
+    void clear() {
+        while (!gates.isEmpty()) {
+            gates.remove(0).open();
+        }
+        atSteps.clear();
+        atCommands.clear();
+    }
+}

@@ -1,0 +1,134 @@
+package dev.clockwise.mover.simulation;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What clients asked and heard of one key. It is right if it is linearizable: one server could have given these replies, by
+ * running each call once between its start and its end. The search is that of Wing and Gong, with Lowe's memory of states.
+ *
+ * <p>A value is a row of tokens such as {@code (7)(12)}, and empty if the key is absent. Each write has its own token.
+ */
+final class KeyHistory {
+    /** The end of a call whose outcome is unknown. It may run at any later time, or never. */
+    static final long UNKNOWN = Long.MAX_VALUE;
+
+    enum Kind {
+        READ,
+        APPEND,
+        /** Appends the last token of its text, to just the value before that token. */
+        APPEND_WATCHED,
+        SET,
+        DELETE,
+        /** Takes the first token. */
+        POP,
+        /** Deletes the value if it begins with the token. */
+        EXPIRE
+    }
+
+    /** The text is the token of a write, or the reply of READ and POP. In a pipeline a call runs {@code behind} another. */
+    record Call(Kind kind, String text, long start, long end, @Nullable Call behind) {
+        Call(Kind kind, String text, long start, long end) {
+            this(kind, text, start, end, null);
+        }
+
+        /** The value after it; null if its reply does not fit. */
+        @Nullable
+        String runOn(String value) {
+            return switch (kind) {
+                case READ -> value.equals(text) ? value : null;
+                case APPEND -> value + text;
+                case APPEND_WATCHED -> value.equals(text.substring(0, text.lastIndexOf('('))) ? text : null;
+                case SET -> text;
+                case DELETE -> "";
+                case POP -> value.startsWith(text) ? value.substring(value.indexOf(')') + 1) : null;
+                case EXPIRE -> value.startsWith(text) ? "" : value;
+            };
+        }
+    }
+
+    private record State(BitSet done, String value) {}
+
+    private final List<Call> calls = new ArrayList<>();
+
+    void add(Call call) {
+        calls.add(call);
+    }
+
+    /** The first reply that no order explains. */
+    Optional<String> violation() {
+        List<Call> all = calls.stream()
+                .flatMap(this::narrowed)
+                .sorted(Comparator.comparingLong(Call::end).thenComparingLong(Call::start))
+                .toList();
+        State best = new State(new BitSet(), "");
+        Set<State> seen = new HashSet<>();
+        ArrayDeque<State> open = new ArrayDeque<>(List.of(best));
+        while (!open.isEmpty()) {
+            State state = open.pop();
+            int due = state.done().nextClearBit(0);
+            if (due == all.size() || all.get(due).end() == UNKNOWN) {
+                return Optional.empty();
+            }
+            if (due > best.done().nextClearBit(0)) {
+                best = state;
+            }
+            following(state, all, due).stream().filter(seen::add).forEachOrdered(open::push);
+        }
+        Call wrong = all.get(best.done().nextClearBit(0));
+        return Optional.of(String.format(
+                Locale.ROOT,
+                "%s gave \"%s\" at %.3f ms, but the value was \"%s\"",
+                wrong.kind(),
+                wrong.text(),
+                (double) wrong.end() / World.MILLIS,
+                best.value()));
+    }
+
+    /** The states after each call that may run next. The most likely one is last. */
+    private static List<State> following(State state, List<Call> all, int due) {
+        List<State> next = new ArrayList<>();
+        Set<String> byUnknown = new HashSet<>();
+        for (int i = due; i < all.size(); i = state.done().nextClearBit(i + 1)) {
+            Call call = all.get(i);
+            String value = call.start() <= all.get(due).end() ? call.runOn(state.value()) : null;
+            if (value == null || (call.behind() != null && !state.done().get(all.indexOf(call.behind())))) {
+                continue;
+            }
+            // Of equal calls with unknown outcomes, only the first is tried.
+            if (call.end() != UNKNOWN || (!value.equals(state.value()) && byUnknown.add(call.kind() + call.text()))) {
+                BitSet done = (BitSet) state.done().clone();
+                done.set(i);
+                if (call.kind() == Kind.READ) {
+                    return List.of(new State(done, value)); // a read that fits gains nothing by waiting
+                }
+                next.add(0, new State(done, value));
+            }
+        }
+        return next;
+    }
+
+    /** A write ran before its token was first seen. If its outcome is unknown and nobody saw it, only its expiry matters. */
+    private Stream<Call> narrowed(Call call) {
+        if (call.end() != UNKNOWN || (call.kind() != Kind.APPEND && call.kind() != Kind.SET)) {
+            return Stream.of(call);
+        }
+        List<Call> witnesses = calls.stream()
+                .filter(other -> other.kind() != call.kind() && other.text().contains(call.text()))
+                .toList();
+        return witnesses.stream()
+                .filter(other -> other.kind() != Kind.EXPIRE)
+                .min(Comparator.comparingLong(Call::end))
+                .map(first -> Stream.of(new Call(call.kind(), call.text(), call.start(), first.end())))
+                .orElseGet(() -> witnesses.stream().map(expiry -> new Call(Kind.DELETE, "", expiry.start(), UNKNOWN)));
+    }
+}

@@ -1,0 +1,37 @@
+package dev.clockwise.mover.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.mover.simulation.KeyHistory.Call;
+import dev.clockwise.mover.simulation.KeyHistory.Kind;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The judge of the simulation. A call is written as kind, text, start and end. */
+class KeyHistoryTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            side by side     | true  | APPEND:(1):0:5 APPEND:(2):1:6 READ:(2)(1):7:8
+            out of order     | false | APPEND:(1):0:1 APPEND:(2):2:3 READ:(2)(1):7:8
+            lost             | false | APPEND:(1):0:1 READ::2:3
+            doubled          | false | APPEND:(1):0:? READ:(1)(1):2:3
+            old              | false | SET:(1):0:1 SET:(2):2:9 READ:(2):3:4 READ:(1):5:6
+            resurrected      | false | SET:(1):0:1 DELETE::2:3 READ:(1):4:5
+            unknown, late    | true  | APPEND:(1):0:? READ::2:3 READ:(1):4:5
+            unknown, never   | true  | SET:(1):0:1 DELETE::2:? READ:(1):4:5
+            unknown, twice   | false | DELETE::0:? SET:(1):1:2 READ::3:4 SET:(2):5:6 READ::7:8
+            popped twice     | false | APPEND:(1):0:1 POP:(1):2:5 POP:(1):3:6
+            past its expiry  | false | SET:(1):0:1 EXPIRE:(1):5:5 READ:(1):6:7
+            expired unseen   | true  | SET:(1):0:1 SET:(2):2:? EXPIRE:(2):5:? READ::6:7
+            a missed WATCH   | false | APPEND:(1):0:1 APPEND_WATCHED:(2):2:3
+            """)
+    void judges(String name, boolean right, String calls) {
+        KeyHistory history = new KeyHistory();
+        for (String call : calls.split(" ", -1)) {
+            String[] parts = call.split(":", -1);
+            long end = parts[3].equals("?") ? KeyHistory.UNKNOWN : Long.parseLong(parts[3]);
+            history.add(new Call(Kind.valueOf(parts[0]), parts[1], Long.parseLong(parts[2]), end));
+        }
+        assertThat(history.violation().isEmpty()).as(name).isEqualTo(right);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.clockwise.mover.simulation;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of a server: strings, and lists of tokens. A key expires only when somebody looks at it. */
+final class Keyspace {
+    /** A list of this name claims to be big, so it is copied in pieces and its writes are paused. */
+    static final String BIG = "list-big";
+
+    private static final long BIG_BYTES = 4_000_000;
+    private static final long NEVER = -1;
+    private static final int PAGE = 5;
+    private static final Pattern BETWEEN_TOKENS = Pattern.compile("(?<=\\))");
+    private static final Stored ABSENT = new Stored("none", "", -2);
+
+    private record Stored(String type, String value, long expiry) {}
+
+    private final World world;
+    private final Consumer<@Nullable String> changed;
+    private final NavigableMap<String, Stored> keys = new TreeMap<>();
+
+    Keyspace(World world, Consumer<@Nullable String> changed) {
+        this.world = world;
+        this.changed = changed;
+    }
+
+    /** The reply; null for nil. */
+    @Nullable
+    String run(Command command) {
+        String key = command.words().size() > 1 ? command.word(1) : "";
+        return switch (command.name()) {
+            case "GET" -> has(key) ? Resp.text(valueOf(key)) : null;
+            case "GETRANGE" -> Resp.text(valueOf(key));
+            case "LRANGE" -> Resp.texts(elements(key).limit(command.number(3) + 1).skip(command.number(2)).toList());
+            case "SET" -> put(key, "string", command.word(2), command.words().contains("PXAT") ? command.number(4) : NEVER);
+            case "MSET" -> setAll(command.from(1));
+            case "RESTORE" -> restore(command);
+            case "APPEND" -> append(key, "string", command.word(2));
+            case "RPUSH" -> append(key, "list", String.join("", command.from(2)));
+            case "BLPOP" -> pop(key);
+            case "DEL", "UNLINK" -> Resp.number(command.from(1).stream().filter(this::remove).count());
+            case "FLUSHALL" -> flush();
+            case "DBSIZE" -> Resp.number(keys.size());
+            case "SCAN" -> scan(key);
+            case Command.READ_KEYS -> Resp.array(command.scriptKeys().stream().limit(PAGE).map(each -> read(each, command)).toList());
+            default -> throw new UnsupportedOperationException("the model server lacks the command " + command + ": add it");
+        };
+    }
+
+    void expireIfDue(String key) {
+        long expiry = keys.getOrDefault(key, ABSENT).expiry();
+        if (expiry >= 0 && expiry <= world.millis()) {
+            keys.remove(key);
+            changed.accept(key);
+        }
+    }
+
+    private Stored find(String key) {
+        expireIfDue(key);
+        return keys.getOrDefault(key, ABSENT);
+    }
+
+    boolean has(String key) {
+        return !valueOf(key).isEmpty();
+    }
+
+    String valueOf(String key) {
+        return find(key).value();
+    }
+
+    private Stream<String> elements(String key) {
+        return has(key) ? BETWEEN_TOKENS.splitAsStream(valueOf(key)) : Stream.empty();
+    }
+
+    void set(String key, String value) {
+        put(key, "string", value, NEVER);
+    }
+
+    boolean remove(String key) {
+        boolean present = has(key);
+        if (present) {
+            set(key, "");
+        }
+        return present;
+    }
+
+    private String put(String key, String type, String value, long expiry) {
+        keys.compute(key, (same, old) -> value.isEmpty() ? null : new Stored(type, value, expiry));
+        changed.accept(key);
+        return Resp.OK;
+    }
+
+    private String setAll(List<String> pairs) {
+        for (int i = 0; i < pairs.size(); i += 2) {
+            set(pairs.get(i), pairs.get(i + 1));
+        }
+        return Resp.OK;
+    }
+
+    private String restore(Command command) {
+        if (has(command.word(1)) && !command.words().contains("REPLACE")) {
+            return Resp.error("BUSYKEY Target key name already exists.");
+        }
+        return put(command.word(1), "list", command.word(3), NEVER);
+    }
+
+    private String append(String key, String type, String more) {
+        put(key, type, valueOf(key) + more, Math.max(NEVER, find(key).expiry()));
+        return Resp.number(type.equals("list") ? elements(key).count() : valueOf(key).length());
+    }
+
+    private String pop(String key) {
+        String first = elements(key).findFirst().orElseThrow();
+        put(key, "list", valueOf(key).substring(first.length()), NEVER);
+        return Resp.texts(List.of(key, first));
+    }
+
+    private String flush() {
+        keys.clear();
+        changed.accept(null);
+        return Resp.OK;
+    }
+
+    /** The cursor is the last key of a page. */
+    private String scan(String cursor) {
+        List<String> page = keys.tailMap(cursor, false).keySet().stream().limit(PAGE).toList();
+        return Resp.array(Resp.text(page.size() < PAGE ? "0" : page.get(PAGE - 1)), Resp.texts(page));
+    }
+
+    /** What the copier's script answers for one key. */
+    String read(String key, Command script) {
+        Stored found = find(key);
+        String type = Resp.text(found.type());
+        String expiry = Resp.number(found.expiry());
+        boolean string = found.type().equals("string");
+        long bytes = key.equals(BIG) ? BIG_BYTES : found.value().length();
+        if (has(key) && bytes > script.number(script.words().size() - 1)) {
+            return Resp.array(type, expiry, Resp.number(string ? 0 : elements(key).count()), Resp.number(bytes));
+        }
+        return string && found.expiry() == NEVER ? Resp.text(found.value()) : Resp.array(type, expiry, Resp.text(found.value()));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.clockwise.mover.simulation;
+
+import dev.clockwise.router.protocol.Fence;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** As much of a Redis server as routers and movers need. An unknown command ends the run. */
+final class ModelServer {
+    final List<Session> sessions = new ArrayList<>();
+    final Keyspace keys;
+
+    private final World world;
+    private final String name;
+    private final List<String> fences = new ArrayList<>();
+    private int starts = 1;
+    private long lastId;
+
+    ModelServer(World world, String name) {
+        this.world = world;
+        this.name = name;
+        this.keys = new Keyspace(world, key -> sessions.forEach(session -> session.changed(key)));
+    }
+
+    long accept(Session session) {
+        sessions.add(session);
+        return ++lastId;
+    }
+
+    String runId() {
+        return name + starts;
+    }
+
+    /** It keeps the keys of clients, but may come back with an old fence. Ids of connections are used again. */
+    void restart() {
+        world.tell("!", this, "restarts");
+        List.copyOf(sessions).forEach(Session::end);
+        starts++;
+        lastId = 0;
+        if (!fences.isEmpty()) {
+            keys.set(Fence.KEY, world.oneOf(fences));
+        }
+    }
+
+    void loseFence() {
+        world.tell("!", this, "loses its fence");
+        keys.remove(Fence.KEY);
+    }
+
+    /** The reply; null for nil. */
+    @Nullable
+    String run(Command command) {
+        return switch (command.name()) {
+            case "PING" -> Resp.PONG;
+            case "INFO" -> Resp.text("run_id:" + runId() + "\r\nrole:master\r\n");
+            case "TIME" -> Resp.texts(List.of(
+                    Long.toString(world.nanoTime() / World.SECONDS), Long.toString(world.nanoTime() % World.SECONDS / World.MICROS)));
+            case "COMMAND", "FUNCTION" -> Resp.error("ERR unknown command");
+            case Command.RAISE_FENCE -> Resp.text(raiseFence(command.word(4), command.word(5)));
+            default -> keys.run(command);
+        };
+    }
+
+    /** The script of {@link Fence}. */
+    private String raiseFence(String wanted, String claim) {
+        String found = keys.valueOf(Fence.KEY);
+        long old = Fence.versionOf(found);
+        if (old > Fence.versionOf(wanted)) {
+            return found;
+        }
+        boolean claimed = found.startsWith("claim ");
+        if (claimed ? found.equals(claim) : found.equals(Fence.text(old, wanted.split(" ", -1)[1]))) {
+            fences.add(wanted);
+            keys.set(Fence.KEY, wanted);
+        } else if (!claimed) {
+            keys.set(Fence.KEY, "claim " + world.nanoTime());
+        }
+        return keys.valueOf(Fence.KEY);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,238 @@
+package dev.clockwise.mover.simulation;
+
+import dev.clockwise.mover.simulation.KeyHistory.Call;
+import dev.clockwise.mover.simulation.KeyHistory.Kind;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients. They come in bursts when something happens, and note each reply in the history of its key.
+ *
+ * <p>Only some keys are hot. A write makes the mover copy a key again, so hot keys alone would hide many faults.
+ */
+final class Traffic {
+    /** No key with an expiry lives longer. */
+    static final long LONGEST_LIFE = 2 * World.SECONDS;
+
+    /** So many clients of one router use one key at a time. With more, the check of a history takes too long. */
+    private static final int CROWD = 2;
+
+    final List<String> keys = new ArrayList<>(List.of("k1", "k2", "k3", "k4", "k5", "list1", "list2"));
+    final List<String> errors = new ArrayList<>();
+
+    private final World world;
+    private final List<Cast.RunningRouter> routers;
+    private final Sabotage sabotage;
+    private final List<String> hot = new ArrayList<>();
+    private final Map<String, KeyHistory> histories = new TreeMap<>();
+    private final List<String> visits = new ArrayList<>();
+    private int tokens;
+
+    Traffic(World world, List<Cast.RunningRouter> routers, Sabotage sabotage) {
+        this.world = world;
+        this.routers = routers;
+        this.sabotage = sabotage;
+        IntStream.range(0, 4).forEach(each -> hot.add(world.oneOf(keys)));
+        if (world.chance(25)) {
+            keys.add(Keyspace.BIG);
+            hot.addAll(Collections.nCopies(3, Keyspace.BIG));
+        }
+    }
+
+    boolean isIdle() {
+        return visits.isEmpty();
+    }
+
+    Optional<String> violation() {
+        return histories.entrySet().stream()
+                .flatMap(each -> each.getValue().violation().map(text -> "key " + each.getKey() + ": " + text).stream())
+                .findFirst();
+    }
+
+    /** Some commands on hot keys, within the next milliseconds. */
+    void burst() {
+        for (int i = 0; i < 4; i++) {
+            world.after(world.below(6000) * World.MICROS, () -> visit(world.oneOf(routers), world.oneOf(hot), Visit::any));
+        }
+    }
+
+    void writeAll() {
+        keys.forEach(key -> visit(world.oneOf(routers), key, Visit::write));
+    }
+
+    void deleteAll() {
+        keys.forEach(key -> visit(world.oneOf(routers), key, Visit::delete));
+    }
+
+    void readAll() {
+        routers.forEach(router -> keys.forEach(key -> visit(router, key, Visit::read)));
+    }
+
+    void flush() {
+        visit(world.oneOf(routers), "*", Visit::flush);
+    }
+
+    /** Notes what the owner of a key really holds. */
+    void found(String key, String value) {
+        note(key, new Call(Kind.READ, value, world.nanoTime(), world.nanoTime()));
+    }
+
+    private void note(String key, Call call) {
+        histories.computeIfAbsent(key, first -> new KeyHistory()).add(call);
+    }
+
+    private void visit(Cast.RunningRouter router, String key, Consumer<Visit> work) {
+        String place = router.program() + " " + key;
+        if (Collections.frequency(visits, place) < CROWD) {
+            visits.add(place);
+            work.accept(new Visit(new Client(world, router, () -> visits.remove(place)), key));
+        }
+    }
+
+    /** What one client does with one key. Most send a write and a read in one pipeline. */
+    private final class Visit {
+        private final Client client;
+        private final String key;
+        private final boolean list;
+        private final String token = "(" + ++tokens + ")";
+        private final long start = world.nanoTime();
+        private @Nullable Call last;
+
+        Visit(Client client, String key) {
+            this.client = client;
+            this.key = key;
+            this.list = key.startsWith("list");
+        }
+
+        void any() {
+            switch (world.below(10)) {
+                case 0 -> read();
+                case 1 -> delete();
+                case 2 -> transaction(Kind.APPEND, token);
+                case 3 -> watchedTransaction();
+                case 4, 5 -> {
+                    if (list) {
+                        pop();
+                    } else {
+                        client.ask("SET " + key + " " + token, reply -> wrote(Kind.SET, token, reply));
+                    }
+                }
+                default -> write();
+            }
+        }
+
+        void write() {
+            if (!list && world.chance(20)) {
+                setWithExpiry();
+            } else {
+                client.ask(appending(), reply -> {
+                    if (sabotage.sendsAgain(reply)) {
+                        client.ask(appending(), second -> wrote(Kind.APPEND, token, second));
+                    } else {
+                        wrote(Kind.APPEND, token, reply);
+                    }
+                });
+            }
+            read();
+        }
+
+        private String appending() {
+            return (list ? "RPUSH " : "APPEND ") + key + " " + token;
+        }
+
+        private void setWithExpiry() {
+            long millis = (start + world.between(5 * World.MILLIS, LONGEST_LIFE)) / World.MILLIS;
+            long due = millis * World.MILLIS;
+            client.ask("SET " + key + " " + token + " PXAT " + millis, reply -> {
+                wrote(Kind.SET, token, reply);
+                long end = reply instanceof Value.Error ? KeyHistory.UNKNOWN : Math.max(due, world.nanoTime());
+                note(key, new Call(Kind.EXPIRE, token, due, end));
+            });
+        }
+
+        void delete() {
+            client.ask("DEL " + key, reply -> wrote(Kind.DELETE, "", reply));
+        }
+
+        /** After an error, some servers may be flushed all the same. */
+        void flush() {
+            client.ask("FLUSHALL", reply -> {
+                long end = failed(reply) ? KeyHistory.UNKNOWN : world.nanoTime();
+                keys.forEach(each -> note(each, new Call(Kind.DELETE, "", start, end)));
+            });
+        }
+
+        private void pop() {
+            client.ask("BLPOP " + key + " 0.2", reply -> {
+                if (reply instanceof Value.Nothing) {
+                    ran(Kind.READ, "");
+                } else {
+                    wrote(Kind.POP, reply instanceof Value.Values pair ? pair.values().get(1).toString() : "", reply);
+                }
+            });
+        }
+
+        private void watchedTransaction() {
+            client.ask("WATCH " + key, reply -> {
+                if (!failed(reply)) {
+                    read(value -> transaction(Kind.APPEND_WATCHED, value + token));
+                }
+            });
+        }
+
+        private void transaction(Kind kind, String text) {
+            client.ask("MULTI", reply -> {});
+            client.ask(appending(), reply -> {});
+            client.ask("EXEC", reply -> {
+                if (reply instanceof Value.Values) {
+                    ran(kind, text);
+                } else if (reply instanceof Value.Error || kind == Kind.APPEND) {
+                    wrote(Kind.APPEND, token, reply);
+                }
+            });
+        }
+
+        void read() {
+            read(value -> {});
+        }
+
+        private void read(Consumer<String> then) {
+            client.ask(list ? "LRANGE " + key + " 0 9999" : "GET " + key, reply -> {
+                if (!failed(reply)) {
+                    String value = reply instanceof Value.Values items
+                            ? items.values().stream().map(Value::toString).collect(Collectors.joining())
+                            : reply instanceof Value.Nothing ? "" : reply.toString();
+                    ran(Kind.READ, value);
+                    then.accept(value);
+                }
+            });
+        }
+
+        /** Only two errors leave the outcome unknown. After any other, the write must never show. */
+        private void wrote(Kind kind, String text, Value reply) {
+            if (!failed(reply)) {
+                ran(kind, text);
+            } else if (reply.toString().startsWith("OUTCOMEUNKNOWN") || reply.toString().startsWith("CLOSED")) {
+                note(key, new Call(kind, text, start, KeyHistory.UNKNOWN));
+            }
+        }
+
+        private void ran(Kind kind, String text) {
+            last = new Call(kind, text, start, world.nanoTime(), last);
+            note(key, last);
+        }
+
+        private boolean failed(Value reply) {
+            return reply instanceof Value.Error error && errors.add(key + ": " + error.text());
+        }
+    }
+}
