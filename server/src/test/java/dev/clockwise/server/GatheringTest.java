@@ -33,6 +33,7 @@ class GatheringTest {
             case "PING" -> "+PONG\r\n";
             case "CLIENT" -> command.get(1).equals("INFO") ? "$4\r\nid=7\r\n" : "+OK\r\n";
             case "GET" -> "$-1\r\n";
+            case "GETRANGE" -> "$0\r\n\r\n";
             case "HELLO" -> "%0\r\n";
             case "MGET" -> values(keys);
             case "DEL", "EXISTS", "UNLINK", "TOUCH", "DBSIZE" -> ":" + keys.size() + "\r\n";
@@ -55,7 +56,7 @@ class GatheringTest {
     /** A node that gives this reply to commands that go to several nodes. */
     private static ScriptedNode odd(@Nullable String reply) throws Exception {
         return new ScriptedNode((connection, command) -> switch (command.get(0).toUpperCase(Locale.ROOT)) {
-            case "PING", "CLIENT", "GET", "HELLO", "COMMAND" -> good(connection, command);
+            case "PING", "CLIENT", "GET", "GETRANGE", "INFO", "HELLO", "COMMAND" -> good(connection, command);
             default -> reply;
         });
     }
