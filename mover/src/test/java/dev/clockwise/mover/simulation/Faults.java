@@ -91,7 +91,7 @@ final class Faults {
             deafen(router, cues.untilTheEnd());
             router.stallUntil(wake);
             mover.end.then(() -> {
-                cast.servers.forEach(world.chance(50) ? ModelServer::restart : ModelServer::loseFence);
+                cast.servers.forEach(world.chance(65) ? ModelServer::restart : ModelServer::loseFence);
                 wake.open();
             });
         });
@@ -129,7 +129,7 @@ final class Faults {
             mover.stallUntil(cues.millis(30, 40));
             cues.before(
                     (wire, command) -> command.is("FLUSHALL") && takers.contains(wire.server),
-                    wire -> delayRequests(wire, cues.until(Step.HOLD, Step.SWITCH)));
+                    wire -> delayRequests(wire, cues.until(world.chance(60) ? Step.HOLD : Step.SWITCH)));
             traffic.flush();
             cues.millis(10, 20).then(traffic::writeAll);
         });

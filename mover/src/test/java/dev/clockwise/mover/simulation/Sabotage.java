@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sabotage {
     /** The comparison would find most faults without these rules, and stop the move. So it is switched off with them. */
-    private static final Set<Rule> HIDDEN_BY_COMPARISON = EnumSet.of(Rule.CLEAN_T, Rule.TRACK, Rule.STRIKE_FIRST, Rule.ABSTTL, Rule.FLUSH_T);
+    private static final Set<Rule> HIDDEN_BY_COMPARISON = EnumSet.of(Rule.CLEAN_T, Rule.STRIKE_FIRST, Rule.ABSTTL);
 
     private final Cast cast;
     private final @Nullable Rule off;
