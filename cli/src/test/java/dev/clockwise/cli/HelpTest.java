@@ -195,7 +195,7 @@ class HelpTest {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(15)
+                .hasSize(16)
                 .allMatch(line -> line.endsWith("."), "ends as a sentence does");
     }
 

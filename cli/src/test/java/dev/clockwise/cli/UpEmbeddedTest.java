@@ -189,6 +189,8 @@ class UpEmbeddedTest {
             Process up = up("-t", store.name(), "--port", "0", "--admin-port", "off", "--threads", "1");
             try (Talk client = connect(up, "serving");
                     TopologySource source = TopologySource.open(store.name())) {
+                // The first connection needs the store, to give the server its fence.
+                assertThat(client.ask("SET k 0")).isEqualTo("+OK\r\n");
                 source.propose(1, first.then(Topology.of(Node.of("a").withAddress("embedded"))), "test")
                         .toCompletableFuture()
                         .get();

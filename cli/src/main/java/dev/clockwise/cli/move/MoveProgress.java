@@ -18,11 +18,15 @@ final class MoveProgress implements Progress, AutoCloseable {
 
     private static final long PIPE_NANOS = 5_000_000_000L;
     private static final String ERASE = "\r\u001b[K";
-    private static final int BAR = 16;
+    private static final int BAR = 10;
+
+    /** The first batches are slow, so they say little about the time left. */
+    private static final long WARM_NANOS = 1_000_000_000L;
 
     private final Terminal terminal;
     private final ExecutorService printer = Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
     private Step step = Step.BEGIN;
+    private long begunAt;
     private long toldAt;
 
     MoveProgress(Terminal terminal) {
@@ -32,7 +36,8 @@ final class MoveProgress implements Progress, AutoCloseable {
     @Override
     public void step(Step next) {
         step = next;
-        toldAt = terminal.clock().getAsLong();
+        begunAt = terminal.clock().getAsLong();
+        toldAt = begunAt;
         switch (next) {
             case CLEAN -> line("preparing the new owners");
             case COPY -> line("copying, while the old owners serve");
@@ -51,10 +56,13 @@ final class MoveProgress implements Progress, AutoCloseable {
         if (step == Step.COPY || step == Step.PAUSE) {
             long all = Math.max(copied.keys(), copied.expectedKeys());
             String bar = Bars.of((double) copied.keys() / Math.max(1, all), BAR);
+            String keys = copied.keys() == all && copied.waiting() > 0
+                    ? Wording.plural(copied.waiting(), "changed key") + " to catch up"
+                    : Wording.count(copied.keys()) + " of " + Wording.plural(all, "key");
+            boolean warm = terminal.clock().getAsLong() - begunAt >= WARM_NANOS;
             figures((terminal.errorScreen() ? bar + "·".repeat(BAR - bar.length()) + " " : "")
-                    + Wording.count(copied.keys()) + " of about " + Wording.plural(all, "key") + ", " + Wording.bytes(copied.bytes())
-                    + ", " + MoveText.range(copied.soonest(), copied.latest()) + " left"
-                    + (copied.waiting() > 0 ? ", " + Wording.count(copied.waiting()) + " to catch up" : ""));
+                    + keys + ", " + Wording.bytes(copied.bytes())
+                    + (warm ? ", " + MoveText.range(copied.soonest(), copied.latest()) + " left" : ""));
         }
     }
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
             "Prints what a change of the nodes moves: from which node to which, exactly, beside the ideal and modulo.",
             "Name two documents, or one topology and its change: of its nodes, or with -t and --placement of the rule"
                     + " that places them. Nothing is changed without --apply.",
-            "clockwise move makes the same change on Redis nodes, and takes the keys along."
+            "The verb move makes the same change on Redis nodes, and takes the keys along."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -141,6 +141,7 @@ public final class PlanCommand implements Callable<Integer> {
             terminal.tell("note: a move is under way (version " + before.version() + " is " + before.state().word()
                     + "); this plan starts from the owners before it");
         } else if (!json
+                && after.replicas() == 1
                 && (!report.flows().isEmpty() || report.changes().ofAddressesOnly())
                 && after.nodes().stream().anyMatch(node -> String.valueOf(node.address()).matches("rediss?://.*"))) {
             terminal.printEvenUnread(() -> terminal.line(

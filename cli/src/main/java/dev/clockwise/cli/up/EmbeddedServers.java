@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The Redis servers that {@code up} started for one topology. One thread changes them; any thread may ask {@link #has}.
+ * The Redis servers that {@code up} started for one topology. One thread changes them; any thread may call {@link #has} and {@link #keep}.
  *
  * <p>A server outlives its node, as any other server does. So commands on their way get their replies, and a change can be
  * undone. It ends with the router, or earlier when a new server needs its room.
@@ -32,8 +32,8 @@ final class EmbeddedServers implements AutoCloseable {
 
     private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
 
-    /** The servers that a move has ordered. No document may name them yet. */
-    private final Set<String> reserved = new HashSet<>();
+    /** The servers that a move has ordered. No document has named them yet. */
+    private final Set<String> reserved = ConcurrentHashMap.newKeySet();
 
     static boolean areWantedBy(Topology topology) {
         return topology.nodes().stream().anyMatch(EmbeddedServers::wants);
@@ -86,7 +86,7 @@ final class EmbeddedServers implements AutoCloseable {
                         .toList());
     }
 
-    /** Starts a server for a move. It runs at least until {@link #release}. */
+    /** Starts a server for a move. Call {@link #release} later. */
     String reserve(Revision now) throws IOException, InterruptedException {
         if (byAddress.size() >= MOST) {
             keepOnlyThoseOf(now.topology(), now.next().orElse(now.topology()));
@@ -99,9 +99,15 @@ final class EmbeddedServers implements AutoCloseable {
         return address;
     }
 
-    /** Stops a reserved server, unless the document names it. */
+    /** The servers that this document names run on, even if its move is cancelled. The next move looks at them. */
+    void keep(Revision revision) {
+        addresses(revision).forEach(reserved::remove);
+    }
+
+    /** Stops a reserved server, unless a document has named it. */
     void release(String address, Revision now) {
-        if (reserved.remove(address) && addresses(now).noneMatch(address::equals)) {
+        keep(now);
+        if (reserved.remove(address)) {
             Objects.requireNonNull(byAddress.remove(address)).close();
         }
     }

@@ -97,6 +97,7 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     }
 
     private void found(Revision revision) {
+        servers.keep(revision);
         if (EmbeddedServers.areWantedBy(revision.topology())) {
             // The file's thread calls this, and it must not wait for a proposal.
             new Thread(this::embedOrTell, "clockwise-embedded").start();

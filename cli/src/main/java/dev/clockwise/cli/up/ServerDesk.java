@@ -30,7 +30,7 @@ final class ServerDesk implements AutoCloseable {
         /** Starts a server, and gives its address. */
         String reserve() throws IOException, InterruptedException;
 
-        /** The order has ended. The server stays only if the document names it. */
+        /** The order has ended. The server stays only if a document has named it. */
         void release(String address);
     }
 

@@ -21,17 +21,11 @@ public record LastMove(Topology before, Topology after) {
         for (int i = history.size() - 1; i > 0; i--) {
             Revision earlier = history.get(i - 1).revision();
             Revision later = history.get(i).revision();
-            if (isSwitch(earlier, later)) {
+            if (later.completes(earlier)) {
                 return Optional.of(new LastMove(earlier.topology(), later.topology()));
             }
         }
         return Optional.empty();
-    }
-
-    static boolean isSwitch(Revision earlier, Revision later) {
-        return earlier.state() == Revision.State.HOLDING
-                && later.state() == Revision.State.PLAIN
-                && same(earlier.next().orElseThrow(), later.topology());
     }
 
     /** Whether two topologies differ in their epochs at most. */

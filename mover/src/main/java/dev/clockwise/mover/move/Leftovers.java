@@ -50,7 +50,7 @@ final class Leftovers {
         }
         earlier.ifPresent(last -> {
             LongPredicate unfinished = fence -> fence >= 0 && fence <= last.version();
-            if (LastMove.isSwitch(last, plain)) {
+            if (plain.completes(last)) {
                 remove(last.topology(), present, KnownKeys.NONE, unfinished);
             } else if (LastMove.same(last.topology(), present)) {
                 remove(last.next().orElseThrow(), present, KnownKeys.NONE, unfinished);

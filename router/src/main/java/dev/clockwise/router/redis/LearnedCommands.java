@@ -8,6 +8,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -125,7 +126,7 @@ final class LearnedCommands {
             return;
         }
         table = after;
-        LOG.info("node {} taught {} commands", node.quotedId(), after.learned() - before.learned());
+        LOG.info("node {} taught {}", node.quotedId(), Wording.plural(after.learned() - before.learned(), "command"));
         if (after.learned() == CommandTable.MOST_LEARNED) {
             LOG.warn("{} commands were learned, which is the limit: others stay unknown", after.learned());
         }

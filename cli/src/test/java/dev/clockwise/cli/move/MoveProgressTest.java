@@ -1,0 +1,50 @@
+package dev.clockwise.cli.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.copy.Copied;
+import dev.clockwise.mover.move.Step;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class MoveProgressTest {
+
+    /** Six seconds of a copy. Standard error is blocked until the move has ended. */
+    private static String told(boolean screen) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        AtomicLong clock = new AtomicLong();
+        Terminal terminal = new Terminal(InputStream.nullInputStream(), new Output(OutputStream.nullOutputStream()),
+                new PrintStream(err, true, StandardCharsets.UTF_8), screen, screen, screen, 80, clock::get, (nanos, task) -> () -> {});
+        try (MoveProgress progress = new MoveProgress(terminal)) {
+            synchronized (err) {
+                progress.step(Step.COPY);
+                for (long second = 1; second <= 6; second++) {
+                    clock.set(second * 1_000_000_000);
+                    progress.copied(new Copied(second * 1_000_000, second << 30, 10_000_000, 3, Duration.ofMinutes(10), Duration.ofMinutes(25), 0));
+                }
+                progress.step(Step.HOLD);
+                assertThat(err.size()).as("the move's own thread has not printed").isZero();
+            }
+        }
+        return err.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aPipeGetsFewWholeLines() {
+        assertThat(told(false).lines()).containsExactly(
+                "copying, while the old owners serve", "  5,000,000 of 10,000,000 keys, 5 GiB, 10 min to 25 min left", "switching the routers");
+    }
+
+    @Test
+    void aTerminalRewritesOneLineThatFits() {
+        assertThat(told(true)).contains("\r\u001b[K  ██████···· 6,000,000 of 10,000,000 keys, 6 GiB, 10 min to 25 min left\r\u001b[Kswitching");
+    }
+}
