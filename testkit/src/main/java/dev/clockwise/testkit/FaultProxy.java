@@ -42,6 +42,7 @@ public final class FaultProxy implements AutoCloseable {
     private final List<ProxiedConnection> connections = new ArrayList<>();
 
     private final Map<ProxiedConnection, Fault> singledOut = new HashMap<>();
+    private final List<String> cutNames = new ArrayList<>();
 
     private volatile int targetPort;
     private volatile boolean over;
@@ -50,14 +51,14 @@ public final class FaultProxy implements AutoCloseable {
     private @Nullable ServerSocketChannel listener;
     private Fault fault = Fault.NONE;
 
-    private FaultProxy(int targetPort) throws IOException {
+    private FaultProxy(InetSocketAddress at, int targetPort) throws IOException {
         this.targetPort = targetPort;
         selector = Selector.open();
         placeholder = SocketChannel.open();
         boolean listens = false;
         try {
             placeholder.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            placeholder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            placeholder.bind(at);
             address = (InetSocketAddress) placeholder.getLocalAddress();
             listen();
             listens = true;
@@ -79,7 +80,12 @@ public final class FaultProxy implements AutoCloseable {
      * @throws IOException when it cannot listen
      */
     public static FaultProxy start(int targetPort) throws IOException {
-        FaultProxy proxy = new FaultProxy(targetPort);
+        return start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), targetPort);
+    }
+
+    /** Starts a proxy at a chosen address, such as the server's own port at 127.0.0.2. */
+    public static FaultProxy start(InetSocketAddress at, int targetPort) throws IOException {
+        FaultProxy proxy = new FaultProxy(at, targetPort);
         proxy.thread.start();
         return proxy;
     }
@@ -113,6 +119,7 @@ public final class FaultProxy implements AutoCloseable {
         ask(() -> {
             fault = next;
             singledOut.clear();
+            cutNames.clear();
             if (next.kind() == Fault.Kind.REFUSING) {
                 stopListening();
                 connections.forEach(connection -> connection.close(true));
@@ -130,6 +137,15 @@ public final class FaultProxy implements AutoCloseable {
      */
     public void afflictPresent(Fault theirs) throws IOException {
         ask(() -> connections.forEach(connection -> singledOut.put(connection, theirs)));
+    }
+
+    /**
+     * Is {@link Fault#DEAF} to one client of many, until the next {@link #become}. This holds for its new connections too.
+     *
+     * @param name text in the first bytes that the client sends on each connection
+     */
+    public void cutOff(String name) throws IOException {
+        ask(() -> cutNames.add(name));
     }
 
     /**
@@ -272,12 +288,21 @@ public final class FaultProxy implements AutoCloseable {
         long next = Long.MAX_VALUE;
         for (ProxiedConnection connection : connections) {
             if (!connection.isClosed()) {
-                next = Math.min(next, connection.move(singledOut.getOrDefault(connection, fault), now));
+                next = Math.min(next, connection.move(faultOf(connection), now));
             }
         }
         connections.removeIf(ProxiedConnection::isClosed);
         open = connections.size();
         return next;
+    }
+
+    private Fault faultOf(ProxiedConnection connection) {
+        for (String name : cutNames) {
+            if (connection.greeting().contains(name)) {
+                return Fault.DEAF;
+            }
+        }
+        return singledOut.getOrDefault(connection, fault);
     }
 
     private void end() {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A connection through a {@link FaultProxy}, from a client to the target. TCP loses no bytes amid a stream, so once a
@@ -26,6 +27,7 @@ final class ProxiedConnection {
     /** How many more bytes of replies pass under this fault. */
     private long budget;
 
+    private String greeting = "";
     private boolean spoiled;
     private boolean halfClosed;
     private boolean garbageSent;
@@ -51,6 +53,11 @@ final class ProxiedConnection {
         target.setOption(StandardSocketOptions.TCP_NODELAY, true);
         clientKey = client.register(selector, 0);
         targetKey = target.register(selector, 0);
+    }
+
+    /** The first bytes of the client; empty until they come. */
+    String greeting() {
+        return greeting;
     }
 
     boolean isClosed() {
@@ -130,6 +137,10 @@ final class ProxiedConnection {
             if (!way.bytes.hasRemaining() && !fill(way, from, ofRequests, now)) {
                 passEnd(way, to);
                 return;
+            }
+            if (ofRequests && greeting.isEmpty()) {
+                greeting = new String(way.bytes.array(), 0, way.bytes.limit(), StandardCharsets.ISO_8859_1);
+                return; // They pass in the next turn, because the proxy may choose a fault by them.
             }
             if (way.due > now) {
                 return;

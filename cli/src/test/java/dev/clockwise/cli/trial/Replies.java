@@ -1,0 +1,42 @@
+package dev.clockwise.cli.trial;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.clockwise.testkit.Talk;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.List;
+
+/** Talks to Redis in pipelines, where no value holds a line break or begins like a reply. */
+final class Replies {
+
+    private Replies() {}
+
+    /** A connection that outwaits every mishap. */
+    static Talk connect(int port) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        Talk talk = new Talk(socket);
+        socket.setSoTimeout((int) Program.PATIENCE.toMillis());
+        return talk;
+    }
+
+    static void request(Talk talk, List<String> lines) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        lines.forEach(line -> bytes.writeBytes(Talk.request(Talk.words(line))));
+        talk.send(bytes.toByteArray());
+    }
+
+    static String next(Talk talk) throws IOException {
+        return new String(talk.read(), UTF_8);
+    }
+
+    /** The strings and numbers of a reply, without arrays and nulls. */
+    static List<String> flat(String reply) {
+        return reply.lines()
+                .filter(line -> !line.startsWith("*") && !line.startsWith("$"))
+                .map(line -> line.startsWith(":") ? line.substring(1) : line)
+                .toList();
+    }
+}
