@@ -80,12 +80,7 @@ public final class ZooKeeperEnsemble implements Ensemble {
 
     @Override
     public int leader() throws InterruptedException {
-        return leaderAmong(ports());
-    }
-
-    /** Waits until one of the servers at these ports leads, and tells which. They may be processes of their own. */
-    public static int leaderAmong(List<Integer> ports) throws InterruptedException {
-        return Election.await(ports, port -> {
+        return Election.await(ports(), port -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoTimeout(2000);
                 socket.getOutputStream().write("srvr".getBytes(UTF_8));

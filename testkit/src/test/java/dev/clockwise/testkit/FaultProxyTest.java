@@ -197,6 +197,26 @@ class FaultProxyTest {
     }
 
     @Test
+    void cutsOneClientOffByItsFirstBytes() throws Exception {
+        try (Socket before = connect()) {
+            ask(before, "a");
+            proxy.cutOff("a");
+            send(before, "x");
+            try (Socket within = connect();
+                    Socket other = connect()) {
+                send(within, "a");
+                ask(other, "b");
+                ask(other, "a");
+                assertSilent(within);
+                assertThat(echoed).hasValue(3);
+                proxy.become(Fault.NONE);
+                assertThat(read(before, 1)).isEqualTo("x");
+                assertThat(read(within, 1)).isEqualTo("a");
+            }
+        }
+    }
+
+    @Test
     void swallowsRequestsAndNeverPassesOnThatConnectionAgain() throws Exception {
         try (Socket quiet = connect();
                 Socket socket = connect()) {

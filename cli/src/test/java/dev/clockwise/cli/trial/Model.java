@@ -26,6 +26,7 @@ final class Model {
     private final List<Key> bigKeys = new ArrayList<>();
     private final Set<String> unsettled = ConcurrentHashMap.newKeySet();
     private final AtomicLong items = new AtomicLong(100_000_000);
+    private String touchOfBigKey = "PING";
 
     /** So many small keys, of all kinds in turn. */
     Model(int count) {
@@ -42,6 +43,13 @@ final class Model {
             bigKeys.add(key(names.filter(moves).findFirst().orElseThrow(), kind, size));
         }
         keys.addAll(bigKeys);
+        Key hash = bigKeys.stream().filter(key -> key.kind == Kind.HASH).findFirst().orElseThrow();
+        touchOfBigKey = Kind.HASH.add(hash.name, hash.items().get(0)).lines().get(0);
+    }
+
+    /** A write on the big hash that changes nothing. */
+    String touchOfBigKey() {
+        return touchOfBigKey;
     }
 
     private Key key(String name, Kind kind, int size) {

@@ -86,8 +86,12 @@ final class Program implements AutoCloseable {
         process = start();
     }
 
-    long pid() {
-        return process.pid();
+    String name() {
+        return name;
+    }
+
+    boolean hasUnreadLines() {
+        return !unread.isEmpty();
     }
 
     void tell(String line) throws IOException {
@@ -128,7 +132,7 @@ final class Program implements AutoCloseable {
     }
 
     void signal(String signal) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()).start().waitFor()).as("%s to %s", signal, this).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor()).as("%s to %s", signal, this).isZero();
     }
 
     void kill() {

@@ -31,6 +31,8 @@ final class Traffic implements AutoCloseable {
     private final Queue<String> wrongs = new ConcurrentLinkedQueue<>();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final AtomicLong commands = new AtomicLong();
+    private final long begin = System.nanoTime();
+    private long end;
     private volatile boolean over;
 
     Traffic(Model model, int port, int commandsASecond) {
@@ -55,6 +57,11 @@ final class Traffic implements AutoCloseable {
 
     long commands() {
         return commands.get();
+    }
+
+    /** How many were answered, from the start to the close. */
+    long commandsASecond() {
+        return commands.get() * 1_000_000_000 / (end - begin);
     }
 
     /** Waits until each client has had some turns without an error, or until something is wrong. */
@@ -191,6 +198,7 @@ final class Traffic implements AutoCloseable {
     @Override
     public void close() {
         over = true;
+        end = System.nanoTime();
         Program.until("the clients end", () -> clients.stream().noneMatch(Thread::isAlive));
     }
 }

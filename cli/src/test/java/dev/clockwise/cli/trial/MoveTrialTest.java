@@ -1,0 +1,286 @@
+package dev.clockwise.cli.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.Talk;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/**
+ * Routers on ZooKeeper go from four nodes to five and back, while clients check every reply. All are real processes.
+ *
+ * <p>{@code -Dclockwise.trial=whole} runs the full size, and each mishap for each process at each step. Without it, a few
+ * cases run at a small size. {@code clockwise.trial.cases} picks cases by a pattern, and {@code clockwise.trial.keys} sets
+ * the number of keys.
+ */
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MoveTrialTest {
+
+    private static final boolean WHOLE = System.getProperty("clockwise.trial", "").equals("whole");
+    private static final int KEYS = Integer.getInteger("clockwise.trial.keys", WHOLE ? 300_000 : 10_000);
+    private static final int COMMANDS_A_SECOND = WHOLE ? 10_000 : 2000;
+    private static final int BIG = 6000;
+    private static final Pattern CASES = Pattern.compile(System.getProperty("clockwise.trial.cases", WHOLE ? ""
+            : "no mishap|routers KILLED.* HOLD|routers STOPPED.* LAST_COPY|mover KILLED at SWITCH|mover CUT_OFF at COPY"
+                    + "|mover STOPPED at LAST_COPY|leader KILLED at SWITCH"));
+
+    /** These servers write no files, and nobody cancels. */
+    private static final Set<Step> STEPS = EnumSet.complementOf(EnumSet.of(Step.PERSIST, Step.CANCEL));
+
+    /** How often an operator would run the command, if it ends with a problem. */
+    private static final int RUNS = 10;
+
+    private final Model model = new Model(KEYS);
+    /** The fourth is a witness: nothing happens to it, so it must serve while the other three cannot. */
+    private final List<Site.Router> routers = new ArrayList<>();
+
+    private final Deque<Program> movers = new ArrayDeque<>();
+    private final List<Traffic> traffic = new ArrayList<>();
+    private final List<String> outcomes = new ArrayList<>();
+    private Site site;
+    private Network network;
+    private Keepers keepers;
+    private int size = 4;
+    private boolean spoiled;
+
+    private interface Work {
+        void run() throws Exception;
+    }
+
+    @BeforeAll
+    void start() throws Exception {
+        site = new Site();
+        network = new Network(site);
+        keepers = new Keepers(site, network);
+        site.publish(keepers.source(), network.toServers(site.startServers()));
+        for (String name : List.of("router-1", "router-2", "router-3", "witness")) {
+            String settings = WHOLE ? "" : ", timeouts: { connect: 60s, reply: 60s }";
+            Site.Router router = site.startRouter(name, FreePorts.take(1).get(0), keepers.sourceFor(name, network), settings);
+            router.program().awaitLine("serving");
+            routers.add(router);
+        }
+        for (String name : List.of("mover-1", "mover-2")) {
+            movers.add(site.start(name, Program.with(Program.java(SteppedMover.class), name, keepers.sourceFor(name, network), site.addressOfJoiner())));
+        }
+        model.addBigKeys(BIG, site.movingKeys());
+        for (int server = 0; server < size; server++) {
+            model.fill(site.servers.get(server), site.keysOf(server, size));
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        site.close();
+        traffic.forEach(Traffic::close);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> noAcknowledgedWriteIsLost() {
+        Map<String, Work> cases = new LinkedHashMap<>();
+        cases.put("no mishap, there", this::nobodyNotices);
+        cases.put("no mishap, back", this::nobodyNotices);
+        for (Step step : STEPS) {
+            for (Mishap mishap : Mishap.values()) {
+                List<Mishap> each = new ArrayList<>(List.of(Mishap.values()));
+                Collections.rotate(each, -each.indexOf(mishap));
+                String names = each.stream().map(Mishap::name).collect(Collectors.joining(", "));
+                cases.put("routers " + names + " at " + step, () -> routersSuffer(each, step));
+                cases.put("mover " + mishap + " at " + step, () -> moverSuffers(mishap, step));
+                cases.put("leader " + mishap + " at " + step, () -> storeSuffers(mishap, step));
+            }
+        }
+        cases.keySet().removeIf(CASES.asPredicate().negate());
+        cases.put("all keys at the end", this::checkServers);
+        return cases.entrySet().stream().map(each -> DynamicTest.dynamicTest(each.getKey(), () -> run(each.getKey(), each.getValue())));
+    }
+
+    private void nobodyNotices() throws Exception {
+        startTraffic(3);
+        turn();
+        if (WHOLE) {
+            site.startMove(keepers.source(), size).awaitSuccess();
+        } else { // On a slow machine, the usual patience would cut a healthy router off.
+            complete(movers.element(), "PT20S");
+        }
+        endTraffic();
+        assertThat(traffic).flatMap(Traffic::errors).isEmpty();
+        checkServers();
+    }
+
+    /** Each of the three routers has another mishap, until the move is over. */
+    private void routersSuffer(List<Mishap> mishaps, Step step) throws Exception {
+        Program mover = moveUntil(step);
+        for (int i = 0; i < mishaps.size(); i++) {
+            mishaps.get(i).begin(routers.get(i).program(), network);
+        }
+        goOn(mover, step);
+        finish(mover);
+        Traffic.awaitService(traffic.subList(3, 4));
+        for (int i = 0; i < mishaps.size(); i++) {
+            mishaps.get(i).end(routers.get(i).program(), network);
+        }
+        endTraffic();
+    }
+
+    /** The routers serve without the mover. Another one does the move. Then the first comes back and goes on. */
+    private void moverSuffers(Mishap mishap, Step step) throws Exception {
+        Program mover = moveUntil(step);
+        mishap.begin(mover, network);
+        if (mishap != Mishap.KILLED) {
+            goOn(mover, step);
+        }
+        Traffic.awaitService(traffic);
+        movers.add(movers.remove());
+        complete(movers.element(), "usual");
+        Traffic.awaitService(traffic);
+        mishap.end(mover, network);
+        if (mishap != Mishap.KILLED) {
+            follow(mover, null);
+        }
+        endTraffic();
+    }
+
+    /** The member that leads is away until the move is over. */
+    private void storeSuffers(Mishap mishap, Step step) throws Exception {
+        Program leader = keepers.awaitAll();
+        Program mover = moveUntil(step);
+        mishap.begin(leader, network);
+        goOn(mover, step);
+        finish(mover);
+        Traffic.awaitService(traffic);
+        mishap.end(leader, network);
+        keepers.awaitAll();
+        endTraffic();
+    }
+
+    /** The next move goes the other way. */
+    private void turn() {
+        size = size == 4 ? 5 : 4;
+    }
+
+    /** Begins a move under traffic. The mover then waits before the step; but a copy has begun, and runs. */
+    private Program moveUntil(Step step) throws Exception {
+        startTraffic(4);
+        turn();
+        Program mover = movers.element();
+        runUntil(mover, "usual", step);
+        if (step == Step.COPY) {
+            int taker = size - 1;
+            long aim = site.keysAt(taker) + KEYS / 100;
+            mover.tell("go");
+            // On a slow machine the copy may end, or fail, before it is seen.
+            Program.until("the copy runs", () -> site.keysAt(taker) >= aim || mover.hasUnreadLines());
+        }
+        return mover;
+    }
+
+    private static void goOn(Program mover, Step step) throws IOException {
+        if (step != Step.COPY) {
+            mover.tell("go");
+        }
+    }
+
+    private void finish(Program mover) throws Exception {
+        if (!follow(mover, null)) {
+            complete(mover, "usual");
+        }
+    }
+
+    private void complete(Program mover, String patience) throws Exception {
+        runUntil(mover, patience, null);
+    }
+
+    private void runUntil(Program mover, String patience, @Nullable Step aim) throws Exception {
+        for (int run = 0; run < RUNS; run++) {
+            mover.tell(size + " " + patience);
+            if (follow(mover, aim)) {
+                return;
+            }
+        }
+        throw new AssertionError("the mover does not get there: " + outcomes);
+    }
+
+    /** Lets the mover go up to a step, or to its good end if none is named. False if it ends otherwise. */
+    private boolean follow(Program mover, @Nullable Step aim) throws Exception {
+        while (true) {
+            String line = mover.awaitLine("(step|done|undone) ");
+            if (!line.startsWith("step")) {
+                outcomes.add(line);
+                return aim == null && line.startsWith("done");
+            }
+            if (line.equals("step " + aim)) {
+                return true;
+            }
+            if (aim == Step.PAUSE && line.equals("step " + Step.COMPARE)) { // Only a big key that changes is paused.
+                try (Talk talk = Replies.connect(routers.get(3).port())) {
+                    assertThat(talk.ask(model.touchOfBigKey())).isEqualTo(":0\r\n");
+                }
+            }
+            mover.tell("go");
+        }
+    }
+
+    private void startTraffic(int count) {
+        routers.subList(0, count).forEach(router -> traffic.add(new Traffic(model, router.port(), COMMANDS_A_SECOND / count)));
+        Traffic.awaitService(traffic);
+    }
+
+    private void endTraffic() throws IOException {
+        Traffic.awaitService(traffic);
+        traffic.forEach(Traffic::close);
+        assertThat(traffic).flatMap(Traffic::wrongs).isEmpty();
+        assertThat(site.keysAt(4)).as("keys at the fifth server").isBetween(size == 5 ? KEYS / 10L : 0, size == 5 ? KEYS / 2L : 0);
+    }
+
+    private void checkServers() throws IOException {
+        for (int server = 0; server < site.servers.size(); server++) {
+            assertThat(model.differences(site.servers.get(server), site.keysOf(server, size)).stream().limit(20)).isEmpty();
+        }
+        outcomes.add(model.keysInDoubt() + " keys had a write with an unknown outcome");
+    }
+
+    /** Runs a case, and prints a row about it. */
+    private void run(String name, Work work) {
+        assumeFalse(spoiled, "an earlier case has left the site in an unknown state");
+        traffic.clear();
+        outcomes.clear();
+        long begin = System.nanoTime();
+        try {
+            work.run();
+        } catch (Exception | AssertionError e) {
+            spoiled = true;
+            List<String> errors = traffic.stream().flatMap(each -> each.errors().stream().reduce((first, last) -> last).stream()).toList();
+            throw new AssertionError(name + ": " + e + "\nthe last errors: " + errors + "\n" + site, e);
+        }
+        System.out.printf(Locale.ROOT, "| %s | %.1f s | %,d commands a second | errors by router: %s | %s |%n", name,
+                (System.nanoTime() - begin) / 1e9,
+                traffic.stream().mapToLong(Traffic::commandsASecond).sum(),
+                traffic.stream().map(each -> each.errors().size()).toList(),
+                String.join("; ", outcomes));
+    }
+}

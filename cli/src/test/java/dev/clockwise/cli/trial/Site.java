@@ -1,0 +1,144 @@
+package dev.clockwise.cli.trial;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.Clockwise;
+import dev.clockwise.local.Watchdog;
+import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Five Redis servers, of which the fifth joins and leaves, and all else that a trial has started. */
+final class Site implements AutoCloseable {
+
+    static final String JOINER = "node-5";
+
+    final List<RedisServer> servers = new ArrayList<>();
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final List<Program> programs = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private final Path folder;
+
+    record Router(Program program, int port) {}
+
+    Site() throws IOException {
+        folder = own(Watchdog.ofFolder("clockwise-trial-")).folder();
+    }
+
+    /** Closes this with the site, the last one first. */
+    <T extends AutoCloseable> T own(T part) {
+        opened.push(part);
+        return part;
+    }
+
+    Path file(String name) {
+        return folder.resolve(name);
+    }
+
+    Program start(String name, List<String> command) throws IOException {
+        Program program = own(new Program(name, folder, command));
+        programs.add(program);
+        return program;
+    }
+
+    /** Returns their ports. */
+    List<Integer> startServers(String... options) throws IOException, InterruptedException {
+        while (servers.size() < 5) {
+            servers.add(own(RedisServer.start(options)));
+        }
+        return servers.stream().map(RedisServer::port).toList();
+    }
+
+    /** Publishes the first topology, of four nodes. The ports are those of the five servers, or of their proxies. */
+    void publish(String source, List<Integer> ports) {
+        ports.forEach(port -> nodes.add(Node.of("node-" + (nodes.size() + 1)).withAddress("redis://127.0.0.1:" + port)));
+        try (Store store = Stores.open(source)) {
+            StoreSource.create(store, Revision.of(1, topology(4)), "first", false);
+        }
+    }
+
+    Topology topology(int size) {
+        return Topology.of(SlotsRule.NATIVE, nodes.subList(0, size));
+    }
+
+    String addressOfJoiner() {
+        return nodes.get(4).address().orElseThrow();
+    }
+
+    /** The keys of a server, counted from 0, among so many nodes. */
+    Predicate<String> keysOf(int server, int size) {
+        Placement placement = Placement.of(topology(size));
+        String id = nodes.get(server).id();
+        return key -> placement.owner(key).id().equals(id);
+    }
+
+    Predicate<String> movingKeys() {
+        return keysOf(4, 5);
+    }
+
+    long keysAt(int server) throws IOException {
+        try (Talk talk = servers.get(server).connect()) {
+            talk.send("DBSIZE");
+            talk.send("EXISTS", "clockwise:fence");
+            return talk.readNumber() - talk.readNumber();
+        }
+    }
+
+    /** Starts {@code clockwise up}. The settings are fields of its cluster, each behind a comma. */
+    Router startRouter(String name, int port, String source, String settings) throws IOException {
+        Path document = Files.writeString(file(name + ".yaml"),
+                "{ clockwise: 1, admin: off, threads: 1, clusters: [{ name: " + name + ", listen: \"127.0.0.1:" + port
+                        + "\", topology: \"" + source + "\"" + settings + " }] }");
+        return new Router(start(name, Program.with(clockwise(), "up", "-c", document.toString())), port);
+    }
+
+    /** Starts {@code clockwise move} to four or five nodes. */
+    Program startMove(String source, int size) throws IOException {
+        List<String> move = Program.with(clockwise(), "move", "-t", source, "--yes", "--json");
+        return start("move", size == 5
+                ? Program.with(move, "--add", JOINER, "--address", JOINER + "=" + addressOfJoiner())
+                : Program.with(move, "--remove", JOINER));
+    }
+
+    /** The benchmark names the launcher, so that it measures what users run. */
+    private static List<String> clockwise() {
+        String launcher = System.getProperty("clockwise.launcher");
+        return launcher == null ? Program.java(Clockwise.class) : List.of(launcher);
+    }
+
+    /** The last lines of all programs. */
+    @Override
+    public String toString() {
+        return programs.stream().map(Program::toString).collect(Collectors.joining());
+    }
+
+    @Override
+    public void close() {
+        IllegalStateException failure = new IllegalStateException("a part of the site was not closed");
+        while (!opened.isEmpty()) {
+            try {
+                opened.pop().close();
+            } catch (Exception e) {
+                failure.addSuppressed(e);
+            }
+        }
+        if (failure.getSuppressed().length > 0) {
+            throw failure;
+        }
+    }
+}
