@@ -44,7 +44,7 @@ class MoveTrialTest {
     private static final boolean WHOLE = System.getProperty("clockwise.trial", "").equals("whole");
     private static final int KEYS = Integer.getInteger("clockwise.trial.keys", WHOLE ? 300_000 : 10_000);
     private static final int COMMANDS_A_SECOND = WHOLE ? 10_000 : 2000;
-    private static final int BIG = 6000;
+    private static final int BIG = 2500;
     private static final Pattern CASES = Pattern.compile(System.getProperty("clockwise.trial.cases", WHOLE ? ""
             : "no mishap|routers KILLED.* HOLD|routers STOPPED.* LAST_COPY|mover KILLED at SWITCH|mover CUT_OFF at COPY"
                     + "|mover STOPPED at LAST_COPY|leader KILLED at SWITCH"));

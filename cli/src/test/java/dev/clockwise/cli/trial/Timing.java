@@ -1,0 +1,63 @@
+package dev.clockwise.cli.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command that moved keys.
+ *
+ * @param whole from its start to its exit
+ * @param own the move itself, with the deletes
+ * @param serverSeconds the processor time of the five servers, for the whole command
+ */
+record Timing(long keys, Probe.Span whole, Probe.Span own, double serverSeconds) {
+
+    /**
+     * Runs a command that fills or empties the fifth server. Checks that all servers together keep their number of keys.
+     *
+     * @param firstLine the pattern of what it prints when the move itself begins
+     * @param lastLine the same for the end of the move; null if that is the exit
+     */
+    static Timing of(Site site, Callable<Program> command, String firstLine, @Nullable String lastLine) throws Exception {
+        long keys = allKeys(site);
+        long atFifth = site.keysAt(4);
+        double used = serverSeconds(site);
+        long start = System.nanoTime();
+        Program program = command.call();
+        program.awaitLine(firstLine);
+        long begin = System.nanoTime();
+        if (lastLine != null) {
+            program.awaitLine(lastLine);
+        }
+        long end = System.nanoTime();
+        program.awaitSuccess();
+        long exit = System.nanoTime();
+        assertThat(allKeys(site)).as("keys after %s", program).isEqualTo(keys);
+        return new Timing(Math.abs(site.keysAt(4) - atFifth), new Probe.Span(start, exit),
+                new Probe.Span(begin, lastLine == null ? exit : end), serverSeconds(site) - used);
+    }
+
+    private static long allKeys(Site site) throws IOException {
+        long keys = 0;
+        for (int server = 0; server < site.servers.size(); server++) {
+            keys += site.keysAt(server);
+        }
+        return keys;
+    }
+
+    private static double serverSeconds(Site site) {
+        return site.servers.stream().mapToLong(server -> server.process().info().totalCpuDuration().orElse(Duration.ZERO).toMillis()).sum() / 1e3;
+    }
+
+    double wholeRate() {
+        return keys / whole.seconds();
+    }
+
+    double ownRate() {
+        return keys / own.seconds();
+    }
+}
