@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,7 +64,16 @@ class MoveMeasures {
         /** To five nodes, and the next time back to four. */
         Timing move() throws Exception {
             size = size == 4 ? 5 : 4;
-            return Timing.of(site, () -> site.startMove(source, size), "FIRSTLINE", "\\{");
+            return Timing.of(site, () -> site.startMove(source, size), Stage::follow);
+        }
+
+        /** The report comes at the end of the move, and tells how long it took. */
+        private static Probe.Span follow(Program move) throws InterruptedException {
+            String firstLine = move.awaitLine("\\{");
+            long end = System.nanoTime();
+            Matcher took = Pattern.compile("\"tookMillis\": ?([0-9.]+)").matcher(firstLine + move.awaitSuccess());
+            assertThat(took.find()).as("the time in the report of %s", move).isTrue();
+            return new Probe.Span(end - Math.round(Double.parseDouble(took.group(1)) * 1e6), end);
         }
 
         String direction() {

@@ -3,6 +3,7 @@ package dev.clockwise.cli.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.clockwise.mover.move.Step;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.Talk;
 import java.io.IOException;

@@ -31,8 +31,15 @@ final class Reshard {
                     Peer.named("redis-cli").require().toString(), "--cluster", "reshard", "127.0.0.1:" + ports.get(0),
                     "--cluster-from", "all", "--cluster-to", Replies.flat(ask(ports.get(4), "CLUSTER MYID")).get(0),
                     "--cluster-slots", "" + SLOTS / 5, "--cluster-pipeline", "" + pipeline, "--cluster-yes");
-            return Timing.of(site, () -> site.start("reshard", command), "Moving slot", null);
+            return Timing.of(site, () -> site.start("reshard", command), Reshard::follow);
         }
+    }
+
+    private static Probe.Span follow(Program reshard) throws InterruptedException {
+        reshard.awaitLine("Moving slot");
+        long begin = System.nanoTime();
+        reshard.awaitSuccess();
+        return new Probe.Span(begin, System.nanoTime());
     }
 
     private static void form(List<Integer> ports) throws IOException {

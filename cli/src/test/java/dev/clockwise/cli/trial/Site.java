@@ -1,5 +1,7 @@
 package dev.clockwise.cli.trial;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
@@ -77,7 +79,7 @@ final class Site implements AutoCloseable {
     }
 
     String addressOfJoiner() {
-        return nodes.get(4).address().orElseThrow();
+        return requireNonNull(nodes.get(4).address());
     }
 
     /** The keys of a server, counted from 0, among so many nodes. */
@@ -102,14 +104,14 @@ final class Site implements AutoCloseable {
     /** Starts {@code clockwise up}. The settings are fields of its cluster, each behind a comma. */
     Router startRouter(String name, int port, String source, String settings) throws IOException {
         Path document = Files.writeString(file(name + ".yaml"),
-                "{ clockwise: 1, admin: off, threads: 1, clusters: [{ name: " + name + ", listen: \"127.0.0.1:" + port
-                        + "\", topology: \"" + source + "\"" + settings + " }] }");
+                "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: " + name + ", listen: \"127.0.0.1:" + port
+                        + "\", topology: \"" + source + "\"" + settings + " }]\n");
         return new Router(start(name, Program.with(clockwise(), "up", "-c", document.toString())), port);
     }
 
     /** Starts {@code clockwise move} to four or five nodes. */
-    Program startMove(String source, int size) throws IOException {
-        List<String> move = Program.with(clockwise(), "move", "-t", source, "--yes", "--json");
+    Program startMove(String source, int size, String... options) throws IOException {
+        List<String> move = Program.with(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"), options);
         return start("move", size == 5
                 ? Program.with(move, "--add", JOINER, "--address", JOINER + "=" + addressOfJoiner())
                 : Program.with(move, "--remove", JOINER));

@@ -6,6 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import java.io.BufferedReader;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One command that moved keys.
@@ -16,29 +15,22 @@ import org.jspecify.annotations.Nullable;
  */
 record Timing(long keys, Probe.Span whole, Probe.Span own, double serverSeconds) {
 
-    /**
-     * Runs a command that fills or empties the fifth server. Checks that all servers together keep their number of keys.
-     *
-     * @param firstLine the pattern of what it prints when the move itself begins
-     * @param lastLine the same for the end of the move; null if that is the exit
-     */
-    static Timing of(Site site, Callable<Program> command, String firstLine, @Nullable String lastLine) throws Exception {
+    interface Follower {
+        /** Waits for the end of a command, and tells when the move itself ran. */
+        Probe.Span follow(Program command) throws InterruptedException;
+    }
+
+    /** Runs a command that fills or empties the fifth server. All servers together must keep their number of keys. */
+    static Timing of(Site site, Callable<Program> command, Follower follower) throws Exception {
         long keys = allKeys(site);
         long atFifth = site.keysAt(4);
         double used = serverSeconds(site);
         long start = System.nanoTime();
         Program program = command.call();
-        program.awaitLine(firstLine);
-        long begin = System.nanoTime();
-        if (lastLine != null) {
-            program.awaitLine(lastLine);
-        }
-        long end = System.nanoTime();
-        program.awaitSuccess();
-        long exit = System.nanoTime();
+        Probe.Span own = follower.follow(program);
+        Probe.Span whole = new Probe.Span(start, System.nanoTime());
         assertThat(allKeys(site)).as("keys after %s", program).isEqualTo(keys);
-        return new Timing(Math.abs(site.keysAt(4) - atFifth), new Probe.Span(start, exit),
-                new Probe.Span(begin, lastLine == null ? exit : end), serverSeconds(site) - used);
+        return new Timing(Math.abs(site.keysAt(4) - atFifth), whole, own, serverSeconds(site) - used);
     }
 
     private static long allKeys(Site site) throws IOException {
