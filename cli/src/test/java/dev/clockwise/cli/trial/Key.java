@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class Key {
 
     /** The errors which promise that nothing was done. */
-    private static final Pattern REFUSED = Pattern.compile("-(NODEDOWN|OVERLOADED|TRYAGAIN|EXECABORT) ");
+    private static final Pattern REFUSED = Pattern.compile("-(NODEDOWN|BUSY|OVERLOADED|TRYAGAIN|EXECABORT) ");
 
     static final String UNKNOWN = "-OUTCOMEUNKNOWN ";
 

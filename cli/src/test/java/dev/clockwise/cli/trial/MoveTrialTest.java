@@ -7,6 +7,7 @@ import dev.clockwise.mover.move.Step;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.Talk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,6 +53,9 @@ class MoveTrialTest {
 
     /** These servers write no files, and nobody cancels. */
     private static final Set<Step> STEPS = EnumSet.complementOf(EnumSet.of(Step.PERSIST, Step.CANCEL));
+
+    /** A router with a mishap never confirms, so a longer wait would only cost time. */
+    private static final Duration SHORT_PATIENCE = Duration.ofMillis(250);
 
     /** How often an operator would run the command, if it ends with a problem. */
     private static final int RUNS = 10;
@@ -126,7 +130,7 @@ class MoveTrialTest {
         if (WHOLE) {
             site.startMove(keepers.source(), size).awaitSuccess();
         } else { // On a slow machine, the usual patience would cut a healthy router off.
-            complete(movers.element(), "PT20S");
+            complete(movers.element(), Duration.ofSeconds(10));
         }
         endTraffic();
         assertThat(traffic).flatMap(Traffic::errors).isEmpty();
@@ -157,7 +161,7 @@ class MoveTrialTest {
         }
         Traffic.awaitService(traffic);
         movers.add(movers.remove());
-        complete(movers.element(), "usual");
+        complete(movers.element(), SHORT_PATIENCE);
         Traffic.awaitService(traffic);
         mishap.end(mover, network);
         if (mishap != Mishap.KILLED) {
@@ -189,7 +193,7 @@ class MoveTrialTest {
         startTraffic(4);
         turn();
         Program mover = movers.element();
-        runUntil(mover, "usual", step);
+        runUntil(mover, SHORT_PATIENCE, step);
         if (step == Step.COPY) {
             int taker = size - 1;
             long aim = site.keysAt(taker) + KEYS / 100;
@@ -208,15 +212,15 @@ class MoveTrialTest {
 
     private void finish(Program mover) throws Exception {
         if (!follow(mover, null)) {
-            complete(mover, "usual");
+            complete(mover, SHORT_PATIENCE);
         }
     }
 
-    private void complete(Program mover, String patience) throws Exception {
+    private void complete(Program mover, Duration patience) throws Exception {
         runUntil(mover, patience, null);
     }
 
-    private void runUntil(Program mover, String patience, @Nullable Step aim) throws Exception {
+    private void runUntil(Program mover, Duration patience, @Nullable Step aim) throws Exception {
         for (int run = 0; run < RUNS; run++) {
             mover.tell(size + " " + patience);
             if (follow(mover, aim)) {

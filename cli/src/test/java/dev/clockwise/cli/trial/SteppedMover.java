@@ -44,7 +44,7 @@ final class SteppedMover implements Progress {
         MoveOptions usual = MoveOptions.of(name).withProgress(this).withNodes(nodes -> named(nodes, name));
         while (true) {
             String[] order = nextLine().split(" ", -1);
-            MoveOptions options = order[1].equals("usual") ? usual : usual.withPatience(Duration.parse(order[1]));
+            MoveOptions options = usual.withPatience(Duration.parse(order[1]));
             try (Mover mover = Mover.open(source, options)) {
                 Outcome outcome = order[0].equals("5") ? mover.move(four, five) : mover.move(five, four);
                 boolean done = outcome.end() == Outcome.End.MOVED && outcome.problem() == null;
