@@ -44,8 +44,9 @@ final class Keepers {
         return "keeper-" + (member + 1);
     }
 
+    /** A proxy accepts a follower before the new leader listens. That election fails, so the limits are short. */
     private String settings(int member, Path folder) {
-        List<String> lines = new ArrayList<>(List.of("tickTime=500", "initLimit=20", "syncLimit=4", "maxClientCnxns=0",
+        List<String> lines = new ArrayList<>(List.of("tickTime=500", "initLimit=4", "syncLimit=4", "maxClientCnxns=0",
                 "admin.enableServer=false", "dataDir=" + folder, "clientPortAddress=127.0.0.1", "clientPort=" + ports.get(member)));
         for (int each = 0; each < COUNT; each++) {
             lines.add("server." + (each + 1) + "=" + name(each) + ":" + ports.get(COUNT + each) + ":" + ports.get(2 * COUNT + each));

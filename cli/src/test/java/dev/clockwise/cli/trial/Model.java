@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,12 +29,22 @@ final class Model {
     private final AtomicLong items = new AtomicLong(100_000_000);
     private String touchOfBigKey = "PING";
 
-    /** So many small keys, of all kinds in turn. */
     Model(int count) {
-        for (int i = 0; i < count; i++) {
+        growTo(count);
+    }
+
+    /** Adds small keys, of all kinds in turn. Returns their names. */
+    Set<String> growTo(int count) {
+        int before = keys.size();
+        for (int i = before; i < count; i++) {
             Kind kind = Kind.values()[i % Kind.values().length];
             keys.add(key(kind + ":" + i, kind, 1 + i % 3));
         }
+        return keys.stream().skip(before).map(key -> key.name).collect(Collectors.toSet());
+    }
+
+    long size() {
+        return keys.size();
     }
 
     /** Adds one big collection of each kind, under a name that moves. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,9 +35,9 @@ import org.junit.jupiter.api.condition.OS;
 /**
  * Routers on ZooKeeper go from four nodes to five and back, while clients check every reply. All are real processes.
  *
- * <p>{@code -Dclockwise.trial=whole} runs the full size, and each mishap for each process at each step. Without it, a few
- * cases run at a small size. {@code clockwise.trial.cases} picks cases by a pattern, and {@code clockwise.trial.keys} sets
- * the number of keys.
+ * <p>{@code -Dclockwise.trial=whole} runs each mishap for each process at each step, and then the command itself with
+ * 300,000 keys. Without it, a few small cases run. {@code clockwise.trial.cases} picks cases by a pattern.
+ * {@code clockwise.trial.keys} sets the number of keys during mishaps: with 300,000, a case takes half a minute.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
@@ -44,9 +45,13 @@ import org.junit.jupiter.api.condition.OS;
 class MoveTrialTest {
 
     private static final boolean WHOLE = System.getProperty("clockwise.trial", "").equals("whole");
-    private static final int KEYS = Integer.getInteger("clockwise.trial.keys", WHOLE ? 300_000 : 10_000);
+    private static final int KEYS = Integer.getInteger("clockwise.trial.keys", WHOLE ? 15_000 : 10_000);
+    private static final int KEYS_WITHOUT_MISHAP = WHOLE ? 300_000 : KEYS;
     private static final int COMMANDS_A_SECOND = WHOLE ? 10_000 : 2000;
-    private static final int BIG = 2500;
+
+    /** A collection of so many items does not fit into a hold, so it is paused. */
+    private static final int BIG = 4000;
+
     private static final Pattern CASES = Pattern.compile(System.getProperty("clockwise.trial.cases", WHOLE ? ""
             : "no mishap|routers KILLED.* HOLD|routers STOPPED.* LAST_COPY|mover KILLED at SWITCH|mover CUT_OFF at COPY"
                     + "|mover STOPPED at LAST_COPY|leader KILLED at SWITCH"));
@@ -93,8 +98,12 @@ class MoveTrialTest {
             movers.add(site.start(name, Program.with(Program.java(SteppedMover.class), name, keepers.sourceFor(name, network), site.addressOfJoiner())));
         }
         model.addBigKeys(BIG, site.movingKeys());
+        fill(name -> true);
+    }
+
+    private void fill(Predicate<String> names) throws IOException {
         for (int server = 0; server < size; server++) {
-            model.fill(site.servers.get(server), site.keysOf(server, size));
+            model.fill(site.servers.get(server), names.and(site.keysOf(server, size)));
         }
     }
 
@@ -107,8 +116,6 @@ class MoveTrialTest {
     @TestFactory
     Stream<DynamicTest> noAcknowledgedWriteIsLost() {
         Map<String, Work> cases = new LinkedHashMap<>();
-        cases.put("no mishap, there", this::nobodyNotices);
-        cases.put("no mishap, back", this::nobodyNotices);
         for (Step step : STEPS) {
             for (Mishap mishap : Mishap.values()) {
                 List<Mishap> each = new ArrayList<>(List.of(Mishap.values()));
@@ -119,12 +126,15 @@ class MoveTrialTest {
                 cases.put("leader " + mishap + " at " + step, () -> storeSuffers(mishap, step));
             }
         }
+        cases.put("no mishap, there", this::nobodyNotices);
+        cases.put("no mishap, back", this::nobodyNotices);
         cases.keySet().removeIf(CASES.asPredicate().negate());
         cases.put("all keys at the end", this::checkServers);
         return cases.entrySet().stream().map(each -> DynamicTest.dynamicTest(each.getKey(), () -> run(each.getKey(), each.getValue())));
     }
 
     private void nobodyNotices() throws Exception {
+        fill(model.growTo(KEYS_WITHOUT_MISHAP)::contains);
         startTraffic(3);
         turn();
         if (WHOLE) {
@@ -259,7 +269,7 @@ class MoveTrialTest {
         Traffic.awaitService(traffic);
         traffic.forEach(Traffic::close);
         assertThat(traffic).flatMap(Traffic::wrongs).isEmpty();
-        assertThat(site.keysAt(4)).as("keys at the fifth server").isBetween(size == 5 ? KEYS / 10L : 0, size == 5 ? KEYS / 2L : 0);
+        assertThat(site.keysAt(4)).as("keys at the fifth server").isBetween(size == 5 ? model.size() / 10 : 0, size == 5 ? model.size() / 2 : 0);
     }
 
     private void checkServers() throws IOException {
