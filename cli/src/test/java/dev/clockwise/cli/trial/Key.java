@@ -1,5 +1,9 @@
 package dev.clockwise.cli.trial;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.Talk;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -11,7 +15,7 @@ import java.util.stream.Stream;
  * One key and what it may hold. One client at a time takes it, so each reply is known beforehand.
  *
  * <p>A write with an unknown outcome leaves two possibilities, and its bytes may still arrive. Nobody takes such a key
- * again. The last check accepts both.
+ * until it is settled. The last check accepts both.
  */
 final class Key {
 
@@ -39,6 +43,14 @@ final class Key {
 
     void giveBack() {
         taken.set(inDoubt);
+    }
+
+    /** No write on it can arrive any more. So one read tells what it holds, and clients may take it again. */
+    void settle(Talk owner) throws IOException {
+        Action read = kind.read(name);
+        assertThat(judge(read, owner.ask(read.lines().get(0)))).isEmpty();
+        inDoubt = false;
+        giveBack();
     }
 
     boolean isInDoubt() {

@@ -109,6 +109,10 @@ final class Model {
         unsettled.add(name);
     }
 
+    List<Key> bigKeysInDoubt() {
+        return bigKeys.stream().filter(Key::isInDoubt).toList();
+    }
+
     long keysInDoubt() {
         return keys.stream().filter(Key::isInDoubt).count();
     }

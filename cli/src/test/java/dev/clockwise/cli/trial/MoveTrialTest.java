@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -46,7 +47,6 @@ class MoveTrialTest {
 
     private static final boolean WHOLE = System.getProperty("clockwise.trial", "").equals("whole");
     private static final int KEYS = Integer.getInteger("clockwise.trial.keys", WHOLE ? 15_000 : 10_000);
-    private static final int KEYS_WITHOUT_MISHAP = WHOLE ? 300_000 : KEYS;
     private static final int COMMANDS_A_SECOND = WHOLE ? 10_000 : 2000;
 
     /** A collection of so many items does not fit into a hold, so it is paused. */
@@ -75,6 +75,7 @@ class MoveTrialTest {
     private Site site;
     private Network network;
     private Keepers keepers;
+    private List<Key> inDoubtBefore = List.of();
     private int size = 4;
     private boolean spoiled;
 
@@ -116,6 +117,8 @@ class MoveTrialTest {
     @TestFactory
     Stream<DynamicTest> noAcknowledgedWriteIsLost() {
         Map<String, Work> cases = new LinkedHashMap<>();
+        cases.put("no mishap, there", this::nobodyNotices);
+        cases.put("no mishap, back", this::nobodyNotices);
         for (Step step : STEPS) {
             for (Mishap mishap : Mishap.values()) {
                 List<Mishap> each = new ArrayList<>(List.of(Mishap.values()));
@@ -126,15 +129,21 @@ class MoveTrialTest {
                 cases.put("leader " + mishap + " at " + step, () -> storeSuffers(mishap, step));
             }
         }
-        cases.put("no mishap, there", this::nobodyNotices);
-        cases.put("no mishap, back", this::nobodyNotices);
+        if (WHOLE) {
+            cases.put("300,000 keys, there", this::fullSize);
+            cases.put("300,000 keys, back", this::fullSize);
+        }
         cases.keySet().removeIf(CASES.asPredicate().negate());
         cases.put("all keys at the end", this::checkServers);
         return cases.entrySet().stream().map(each -> DynamicTest.dynamicTest(each.getKey(), () -> run(each.getKey(), each.getValue())));
     }
 
+    private void fullSize() throws Exception {
+        fill(model.growTo(300_000)::contains);
+        nobodyNotices();
+    }
+
     private void nobodyNotices() throws Exception {
-        fill(model.growTo(KEYS_WITHOUT_MISHAP)::contains);
         startTraffic(3);
         turn();
         if (WHOLE) {
@@ -203,7 +212,11 @@ class MoveTrialTest {
         startTraffic(4);
         turn();
         Program mover = movers.element();
-        runUntil(mover, SHORT_PATIENCE, step);
+        // Only a big key that keeps changing is paused.
+        Probe writer = step == Step.PAUSE ? new Probe(routers.get(3).port(), List.of(model.touchOfBigKey()), 1) : null;
+        try (writer) {
+            runUntil(mover, SHORT_PATIENCE, step);
+        }
         if (step == Step.COPY) {
             int taker = size - 1;
             long aim = site.keysAt(taker) + KEYS / 100;
@@ -251,16 +264,12 @@ class MoveTrialTest {
             if (line.equals("step " + aim)) {
                 return true;
             }
-            if (aim == Step.PAUSE && line.equals("step " + Step.COMPARE)) { // Only a big key that changes is paused.
-                try (Talk talk = Replies.connect(routers.get(3).port())) {
-                    assertThat(talk.ask(model.touchOfBigKey())).isEqualTo(":0\r\n");
-                }
-            }
             mover.tell("go");
         }
     }
 
     private void startTraffic(int count) {
+        inDoubtBefore = model.bigKeysInDoubt();
         routers.subList(0, count).forEach(router -> traffic.add(new Traffic(model, router.port(), COMMANDS_A_SECOND / count)));
         Traffic.awaitService(traffic);
     }
@@ -270,13 +279,24 @@ class MoveTrialTest {
         traffic.forEach(Traffic::close);
         assertThat(traffic).flatMap(Traffic::wrongs).isEmpty();
         assertThat(site.keysAt(4)).as("keys at the fifth server").isBetween(size == 5 ? model.size() / 10 : 0, size == 5 ? model.size() / 2 : 0);
+        settleBigKeys();
+    }
+
+    /** A whole move has shut out all earlier writes on them. Without this, clients would soon write no big key. */
+    private void settleBigKeys() throws IOException {
+        for (Key key : inDoubtBefore) {
+            int owner = IntStream.range(0, size).filter(server -> site.keysOf(server, size).test(key.name)).findFirst().orElseThrow();
+            try (Talk talk = site.servers.get(owner).connect()) {
+                key.settle(talk);
+            }
+        }
     }
 
     private void checkServers() throws IOException {
         for (int server = 0; server < site.servers.size(); server++) {
             assertThat(model.differences(site.servers.get(server), site.keysOf(server, size)).stream().limit(20)).isEmpty();
         }
-        outcomes.add(model.keysInDoubt() + " keys had a write with an unknown outcome");
+        outcomes.add("keys in doubt after mishaps: " + model.keysInDoubt());
     }
 
     /** Runs a case, and prints a row about it. */
