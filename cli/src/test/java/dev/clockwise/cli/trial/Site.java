@@ -96,8 +96,8 @@ final class Site implements AutoCloseable {
     long keysAt(int server) throws IOException {
         try (Talk talk = servers.get(server).connect()) {
             talk.send("DBSIZE");
-            talk.send("EXISTS", "clockwise:fence");
-            return talk.readNumber() - talk.readNumber();
+            long all = talk.readNumber();
+            return talk.ask("EXISTS clockwise:fence").startsWith(":1") ? all - 1 : all;
         }
     }
 
