@@ -95,9 +95,13 @@ final class Site implements AutoCloseable {
 
     long keysAt(int server) throws IOException {
         try (Talk talk = servers.get(server).connect()) {
+            String fence = talk.ask("EXISTS clockwise:fence");
             talk.send("DBSIZE");
             long all = talk.readNumber();
-            return talk.ask("EXISTS clockwise:fence").startsWith(":1") ? all - 1 : all;
+            if (!talk.ask("EXISTS clockwise:fence").equals(fence)) {
+                return keysAt(server); // A router has just set it.
+            }
+            return fence.startsWith(":1") ? all - 1 : all;
         }
     }
 
