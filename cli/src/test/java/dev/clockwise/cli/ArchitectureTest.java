@@ -33,7 +33,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.adopt",
                         "dev.clockwise.cli.dialects",
                         "dev.clockwise.cli.up",
-"dev.clockwise.cli.move",
+                        "dev.clockwise.cli.move",
                         "dev.clockwise.cli.password",
                         "dev.clockwise.cli"),
                 List.of(
@@ -48,9 +48,9 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.movement",
                         "dev.clockwise.mover..",
                         "dev.clockwise.mover.copy",
-"dev.clockwise.mover.move",
-"dev.clockwise.mover.preflight",
-"dev.clockwise.placement",
+                        "dev.clockwise.mover.move",
+                        "dev.clockwise.mover.preflight",
+                        "dev.clockwise.placement",
                         "dev.clockwise.planner",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.node",
@@ -62,7 +62,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.math",
                         "java.net",
                         "java.nio",
-"java.nio.channels",
+                        "java.nio.channels",
                         "java.nio.charset",
                         "java.nio.file..",
                         "java.time..",
@@ -88,6 +88,6 @@ class ArchitectureTest extends ModuleArchitecture {
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
                 .ignoreDependency(resideInAnyPackage("..cli.topology"), resideInAnyPackage("..plan"))
                 .ignoreDependency(resideInAnyPackage("..cli.move"), resideInAnyPackage("..plan", "..up"))
-.check(classes);
+                .check(classes);
     }
 }

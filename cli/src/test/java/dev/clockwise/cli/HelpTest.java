@@ -31,7 +31,7 @@ class HelpTest {
                 "dialects",
                 "diff",
                 "move",
-"audit",
+                "audit",
                 "topology",
                 "up"
             })
@@ -119,7 +119,7 @@ class HelpTest {
                                 "up",
                                 "password",
                                 "move",
-"audit",
+                                "audit",
                                 "owner",
                                 "explain",
                                 "balance",

@@ -36,7 +36,9 @@ class MoveCommandTest {
     }
 
     private static String document(int version, RedisServer server) {
-        return "# mine\nclockwise: 1\nversion: " + version + "\nplacement: { type: slots, tag: '{}' }\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + server.port() + "' }]\n";
+        return "# mine\nclockwise: 1\nversion: " + version
+                + "\nplacement: { type: slots, tag: '{}' }\nnodes: [{ id: a, address: 'redis://127.0.0.1:"
+                + server.port() + "' }]\n";
     }
 
     @AfterEach
@@ -54,7 +56,8 @@ class MoveCommandTest {
     }
 
     private String[] words(String line) {
-        return Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("-t", file.toString())).toArray(String[]::new);
+        return Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("-t", file.toString()))
+                .toArray(String[]::new);
     }
 
     private CommandRun run(int code, String line) {
@@ -64,13 +67,16 @@ class MoveCommandTest {
     }
 
     private CommandRun answering(String answer) {
-        return CommandRun.typing(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)), words("move " + replace));
+        return CommandRun.typing(
+                new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)), words("move " + replace));
     }
 
     @Test
     void aMachineIsExchangedAndTheKeysComeBackWithWhatWasWritten() throws Exception {
         assertThat(run(0, "plan " + replace).text()).contains("use clockwise move");
-        assertThat(answering("yes").text()).contains("All keys of a move", "To copy: 100 keys", "Moved 100 keys").doesNotContain("no key moves");
+        assertThat(answering("yes").text())
+                .contains("All keys of a move", "To copy: 100 keys", "Moved 100 keys")
+                .doesNotContain("no key moves");
         assertThat(file.resolveSibling("t.yaml.version-1")).content().startsWith("# mine");
         assertThat(ask(first, "KEYS k*")).startsWith("*0");
         assertThat(run(0, "move --yes " + replace).text()).startsWith("Nothing to move.");
@@ -95,7 +101,11 @@ class MoveCommandTest {
         ask(second, "SET k1 theirs");
         assertThat(run(1, "move --yes " + replace).err()).contains("add --force");
         ask(second, "MOVE k1 2");
-        assertThat(run(2, "move --yes --force --json " + replace).json().at("/preflight/findings/0/text").asString()).contains("db2");
+        assertThat(run(2, "move --yes --force --json " + replace)
+                        .json()
+                        .at("/preflight/findings/0/text")
+                        .asString())
+                .contains("db2");
         assertThat(file).hasContent(document(1, first));
         assertThat(file.resolveSibling(".")).isDirectoryNotContaining(other -> !other.endsWith("t.yaml"));
     }
@@ -104,12 +114,18 @@ class MoveCommandTest {
     void theMoveOfADeadMoverIsShownKeptAndCancelled() throws Exception {
         Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, second));
         try (TopologySource source = TopologySource.open(file)) {
-            source.propose(1, source.current().thenCopying(TopologyDocument.read(draft)), "test").toCompletableFuture().get();
+            source.propose(1, source.current().thenCopying(TopologyDocument.read(draft)), "test")
+                    .toCompletableFuture()
+                    .get();
         }
         ask(second, "SET k1 copy");
         assertThat(run(0, "topology show").text()).contains("move --cancel");
         assertThat(run(0, "plan --add b").err()).contains("a move is under way");
-        for (String other : List.of("plan --zone a=east --apply", "topology rollback 1 --yes", "topology apply --over 2 " + draft, "move --reverse --yes")) {
+        for (String other : List.of(
+                "plan --zone a=east --apply",
+                "topology rollback 1 --yes",
+                "topology apply --over 2 " + draft,
+                "move --reverse --yes")) {
             assertThat(run(2, other).err()).contains("a move is under way", "--cancel");
         }
         assertThat(run(1, "move " + replace).text()).contains("warning (under-way)", "warning (not-empty)");
@@ -118,23 +134,31 @@ class MoveCommandTest {
 
         assertThat(run(0, "move --cancel").text()).startsWith("No move is under way.");
         assertThat(run(0, "topology history").text()).contains("the move was cancelled");
-        assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes").text()).contains("Moved 100 keys");
+        assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes")
+                        .text())
+                .contains("Moved 100 keys");
         Files.writeString(draft, document(2, first));
-        assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes").text()).contains("risk (old-document)").doesNotContain("Moved");
+        assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes")
+                        .text())
+                .contains("risk (old-document)")
+                .doesNotContain("Moved");
     }
 
     @Test
     void wrongArgumentsAreToldInOneLine() throws Exception {
         Map.of(
-                "move", "name either",
-                "move --reverse --add b", "name either",
-                "move --reverse", "no move to reverse",
-                "move --add b", "--address b=redis://HOST:PORT",
-                "move --replace a=embedded", "no up of yours",
-                "move --replace a=ftp://u:secret@h", "address",
-                "move --remove a", "no node of positive weight",
-                "move --reverse --throttle 5", "with its unit")
-                .forEach((line, error) -> assertThat(run(2, line).err()).hasLineCount(1).contains(error).doesNotContain("secret"));
+                        "move", "name either",
+                        "move --reverse --add b", "name either",
+                        "move --reverse", "no move to reverse",
+                        "move --add b", "--address b=redis://HOST:PORT",
+                        "move --replace a=embedded", "no up of yours",
+                        "move --replace a=ftp://u:secret@h", "address",
+                        "move --remove a", "no node of positive weight",
+                        "move --reverse --throttle 5", "with its unit")
+                .forEach((line, error) -> assertThat(run(2, line).err())
+                        .hasLineCount(1)
+                        .contains(error)
+                        .doesNotContain("secret"));
         Path mount = Files.createDirectory(file.resolveSibling("..2026"));
         Files.createSymbolicLink(file.resolveSibling("..data"), mount);
         Files.createSymbolicLink(file, Files.move(file, mount.resolve("t.yaml")));

@@ -49,17 +49,22 @@ class MoveUnderTrafficTest {
     /** Runs a line of a document by the shell. A person seems to type its input. */
     private Process start(String line) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
-                "/bin/sh", "-c", line.replaceFirst("^(\\./clockwise )?", "exec \"\\$@\" "), "sh",
+                "/bin/sh",
+                "-c",
+                line.replaceFirst("^(\\./clockwise )?", "exec \"\\$@\" "),
+                "sh",
                 Peer.named("env").require().toString(),
                 "--default-signal=INT", // a build in the background ignores it, and children inherit that
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-Djava.io.tmpdir=" + folder,
-                "-cp", System.getProperty("java.class.path"),
+                "-cp",
+                System.getProperty("java.class.path"),
                 Clockwise.class.getName());
         builder.environment().putAll(Map.of("PATH", folder.toString(), "CLOCKWISE_TTY", "0"));
         builder.environment().remove("CLOCKWISE_REDIS");
-        Process process = builder.directory(folder.toFile()).redirectErrorStream(true).start();
+        Process process =
+                builder.directory(folder.toFile()).redirectErrorStream(true).start();
         started.add(process);
         return process;
     }
@@ -105,8 +110,12 @@ class MoveUnderTrafficTest {
 
     private static List<String> block(String page, String part) throws IOException {
         return Stream.of(Files.readString(ExampleFiles.root().resolve(page)).split("```\\w*\n", -1))
-                .filter(block -> block.contains(part)).findFirst().orElseThrow()
-                .lines().map(line -> line.replaceFirst(" +#.*", "")).toList();
+                .filter(block -> block.contains(part))
+                .findFirst()
+                .orElseThrow()
+                .lines()
+                .map(line -> line.replaceFirst(" +#.*", ""))
+                .toList();
     }
 
     @Test
@@ -127,23 +136,38 @@ class MoveUnderTrafficTest {
         Topology before = TopologyDocument.read(Path.of(file));
         Process slow = start("move --remove node-1 --yes --throttle 1keys/s");
         await(slow, "copying");
-        assertThat(new ProcessBuilder("sh", "-c", "kill -INT " + slow.pid()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -INT " + slow.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
         assertThat(rest(slow, 130)).contains("The move is cancelled.").doesNotContain("warning");
-        assertThat(TopologyDocument.readRevision(Path.of(file))).returns(before, Revision::topology).returns(Revision.State.PLAIN, Revision::state);
+        assertThat(TopologyDocument.readRevision(Path.of(file)))
+                .returns(before, Revision::topology)
+                .returns(Revision.State.PLAIN, Revision::state);
 
         for (String change : List.of("--remove=node-1", "--reverse")) {
             CommandRun move = CommandRun.of("move", "-t", file, change, "--yes", "--patience=10");
             assertThat(move.code()).as(move.text() + move.err()).isZero();
-            assertThat(await(up, change.equals("--reverse") ? "traffic on 4" : "traffic on 3")).endsWith(FAULTLESS);
+            assertThat(await(up, change.equals("--reverse") ? "traffic on 4" : "traffic on 3"))
+                    .endsWith(FAULTLESS);
         }
     }
 
     @Test
     void aFleetGoesFromTheRingOfTwemproxyToSlots() throws Exception {
-        List<String> keys = IntStream.range(0, 1000).mapToObj(i -> "session:" + i * 7919).toList();
-        try (RedisServer a = RedisServer.start(); RedisServer b = RedisServer.start(); RedisServer c = RedisServer.start()) {
+        List<String> keys =
+                IntStream.range(0, 1000).mapToObj(i -> "session:" + i * 7919).toList();
+        try (RedisServer a = RedisServer.start();
+                RedisServer b = RedisServer.start();
+                RedisServer c = RedisServer.start()) {
             Path pool = writeByTwemproxy(keys, List.of(a, b, c));
-            CommandRun.of("import", pool.toString(), "--pool", "sessions", "--out", folder.resolve("sessions.yaml").toString());
+            CommandRun.of(
+                    "import",
+                    pool.toString(),
+                    "--pool",
+                    "sessions",
+                    "--out",
+                    folder.resolve("sessions.yaml").toString());
             Process up = start("up -t sessions.yaml --traffic" + QUIETLY);
             int port = Integer.parseInt(await(up, "serving").replaceFirst(".*\\.1:(\\d+).*", "$1"));
             await(up, "traffic on");
@@ -152,35 +176,57 @@ class MoveUnderTrafficTest {
             String printed = agree(shown.get(0).substring(2));
 
             assertThat(printed.lines().map(MoveUnderTrafficTest::withoutFigures))
-                    .containsSubsequence(shown.stream().skip(1).filter(line -> !line.matches("yes|A sample.*")).map(MoveUnderTrafficTest::withoutFigures).toList());
+                    .containsSubsequence(shown.stream()
+                            .skip(1)
+                            .filter(line -> !line.matches("yes|A sample.*"))
+                            .map(MoveUnderTrafficTest::withoutFigures)
+                            .toList());
             assertThat(await(up, "traffic on 3 nodes, epoch 2")).endsWith(FAULTLESS);
             try (Talk client = new Talk(port)) {
                 for (String key : keys) {
                     assertThat(client.ask("GET " + key)).endsWith("\n" + key + "\r\n");
                 }
             }
-            assertThat(CommandRun.of("audit", "-t", folder.resolve("sessions.yaml").toString()).code()).isZero();
+            assertThat(CommandRun.of(
+                                    "audit",
+                                    "-t",
+                                    folder.resolve("sessions.yaml").toString())
+                            .code())
+                    .isZero();
         }
     }
 
     private static String withoutFigures(String line) {
-        return line.replaceAll("[0-9.,]*[0-9] (ms|s|min|KiB|values|leftover)\\b|version [0-9]+|(Moved|To copy:) .* keys( \\(\\w+\\))?", "N");
+        return line.replaceAll(
+                "[0-9.,]*[0-9] (ms|s|min|KiB|values|leftover)\\b|version [0-9]+|(Moved|To copy:) .* keys( \\(\\w+\\))?",
+                "N");
     }
 
     /** Gives the example's first pool, with these servers. */
     private Path writeByTwemproxy(List<String> keys, List<RedisServer> servers) throws Exception {
         int port = FreePorts.take(1).get(0);
         String text = Files.readString(Path.of(ExampleFiles.path("twemproxy.yml")))
-                .replaceFirst("(?s)pages:.*", "").replace("timeout: 400", "timeout: 60000").replace("22121", "" + port);
+                .replaceFirst("(?s)pages:.*", "")
+                .replace("timeout: 400", "timeout: 60000")
+                .replace("22121", "" + port);
         for (int i = 0; i < servers.size(); i++) {
-            text = text.replace("10.0.0." + (i + 1) + ":6379", "127.0.0.1:" + servers.get(i).port());
+            text = text.replace(
+                    "10.0.0." + (i + 1) + ":6379", "127.0.0.1:" + servers.get(i).port());
         }
         Path pool = Files.writeString(folder.resolve("nutcracker.yml"), text);
         try (RunningPeer twemproxy = new RunningPeer("nutcracker")) {
-            twemproxy.start(() -> {
-                new Talk(port).close();
-                return true;
-            }, List.of("-c", pool.toString(), "-a", "127.0.0.1", "-s", "" + FreePorts.take(1).get(0)));
+            twemproxy.start(
+                    () -> {
+                        new Talk(port).close();
+                        return true;
+                    },
+                    List.of(
+                            "-c",
+                            pool.toString(),
+                            "-a",
+                            "127.0.0.1",
+                            "-s",
+                            "" + FreePorts.take(1).get(0)));
             try (Talk client = new Talk(port)) {
                 for (String key : keys) {
                     assertThat(client.ask("SET " + key + " " + key)).startsWith("+OK");

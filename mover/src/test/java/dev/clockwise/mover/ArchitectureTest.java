@@ -12,7 +12,12 @@ class ArchitectureTest extends ModuleArchitecture {
     ArchitectureTest() {
         super(
                 Audit.class,
-                List.of("dev.clockwise.mover.line", "dev.clockwise.mover.copy", "dev.clockwise.mover.audit", "dev.clockwise.mover.preflight", "dev.clockwise.mover.move"),
+                List.of(
+                        "dev.clockwise.mover.line",
+                        "dev.clockwise.mover.copy",
+                        "dev.clockwise.mover.audit",
+                        "dev.clockwise.mover.preflight",
+                        "dev.clockwise.mover.move"),
                 List.of(
                         "dev.clockwise",
                         "dev.clockwise.router..",

@@ -3,11 +3,11 @@ package dev.clockwise.router;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import dev.clockwise.router.fleet.MovingKeys;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
 import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.command.CommandKind;
 import io.netty.bootstrap.Bootstrap;

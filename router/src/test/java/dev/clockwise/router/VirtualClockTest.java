@@ -1,6 +1,5 @@
 package dev.clockwise.router;
 
-import dev.clockwise.topology.FixedTopologySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
@@ -16,6 +15,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.redis.Admission;
 import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Request;

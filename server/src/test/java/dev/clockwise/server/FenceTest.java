@@ -1,42 +1,42 @@
 package dev.clockwise.server;
 
-import java.util.function.Function;
-import io.netty.channel.EventLoop;
-import java.util.stream.IntStream;
-import java.util.concurrent.CompletableFuture;
-import dev.clockwise.testkit.Fault;
-import dev.clockwise.testkit.FaultProxy;
-import dev.clockwise.router.protocol.RedisProtocol;
-import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.router.node.LoopFlush;
-import dev.clockwise.router.node.Dialer;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Checks;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.TopologySource;
-import dev.clockwise.Placement;
-import dev.clockwise.router.protocol.Ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.Router;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.LoopFlush;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileStore;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,7 +159,8 @@ class FenceTest {
     void onlyATrueFenceHoldsAgainstAFile(String kind) throws Exception {
         Path file = write(3);
         if (kind.equals("ConfigMap")) {
-            Path mount = Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
+            Path mount =
+                    Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
             file = Files.move(file, mount.resolve("topology.yaml"));
         }
         StoreSource first = TopologySource.open(file);

@@ -2,33 +2,33 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.file.FileStore;
+import dev.clockwise.wire.resp.Value;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import dev.clockwise.topology.file.FileStore;
-import dev.clockwise.topology.document.DocumentFormat;
-import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.StoreSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.time.Duration;
-import dev.clockwise.topology.document.Revision;
-import java.net.InetAddress;
-import org.junit.jupiter.api.BeforeEach;
-import dev.clockwise.testkit.Talk;
-import dev.clockwise.router.fleet.FleetOptions;
-import java.nio.charset.StandardCharsets;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.wire.resp.Value;
-import java.util.List;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import java.time.Instant;
 
 /** What a router does during a move, in which b joins a. The tests play the mover. */
 class HoldTest extends OnTwoServers {
@@ -60,7 +60,8 @@ class HoldTest extends OnTwoServers {
             eventually(() -> assertThat(server.ask("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(",version:"))
                     .isNotEmpty()
-                    .allMatch(line -> line.contains(",version:" + fleet.revision().version() + " ")));
+                    .allMatch(
+                            line -> line.contains(",version:" + fleet.revision().version() + " ")));
         }
     }
 

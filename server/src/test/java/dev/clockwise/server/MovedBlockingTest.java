@@ -97,7 +97,8 @@ class MovedBlockingTest extends OnTwoServers {
     }
 
     private static double timeIn(String seen, String command) {
-        Matcher time = Pattern.compile(Pattern.quote(command.replace("$", "0-0")).replace("?", "\\E([0-9.]+)\\Q"))
+        Matcher time = Pattern.compile(
+                        Pattern.quote(command.replace("$", "0-0")).replace("?", "\\E([0-9.]+)\\Q"))
                 .matcher(seen);
         assertThat(time.find()).as("%s in %s", command, seen).isTrue();
         return Double.parseDouble(time.group(1));

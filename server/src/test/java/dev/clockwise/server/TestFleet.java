@@ -2,7 +2,6 @@ package dev.clockwise.server;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.concurrent.CompletableFuture;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
@@ -41,6 +40,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -216,7 +216,9 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
         requireNonNull(source).refresh();
         topology = next.topology();
         await(() -> revision().version() >= next.version(), "version " + next.version());
-        listener.fleet().inEachLoop(loop -> CompletableFuture.completedFuture(null)).join();
+        listener.fleet()
+                .inEachLoop(loop -> CompletableFuture.completedFuture(null))
+                .join();
     }
 
     /** The document that the router serves. */

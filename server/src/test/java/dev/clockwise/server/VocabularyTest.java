@@ -2,8 +2,8 @@ package dev.clockwise.server;
 
 import static dev.clockwise.server.TaughtNode.command;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -102,7 +102,10 @@ final class History {
         byte[] entry =
                 pack(new HistoryEntry(Optional.of(Instant.now()), author, withoutSecrets(command), next), document);
         Map<Long, byte[]> added = new HashMap<>(Map.of(next.version(), entry));
-        if (expected != null && before != null && !before.equals(own) && entryOf(before).isEmpty()) {
+        if (expected != null
+                && before != null
+                && !before.equals(own)
+                && entryOf(before).isEmpty()) {
             added.put(before.version(), pack(byHand(before), expected.bytes()));
         }
         Set<Long> dropped = isOwnMove(before) ? Set.of() : surplus(added.keySet(), next.version(), entry.length);

@@ -1,7 +1,5 @@
 package dev.clockwise.topology;
 
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
@@ -18,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -417,7 +417,9 @@ public final class StoreSource implements TopologySource {
         synchronized (turn) {
             while (true) {
                 // The store compares anyway. If that fails, the move is no longer this source's own.
-                Found found = last != null && last.revision().version() == expectedVersion && history.isOwnMove(last.revision())
+                Found found = last != null
+                                && last.revision().version() == expectedVersion
+                                && history.isOwnMove(last.revision())
                         ? last
                         : take();
                 Revision before = found.revision();

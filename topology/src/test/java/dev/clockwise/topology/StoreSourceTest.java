@@ -1,6 +1,5 @@
 package dev.clockwise.topology;
 
-import java.time.Instant;
 import static dev.clockwise.topology.TopologySourceContract.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -263,7 +263,9 @@ class StoreSourceTest {
                         .scheduler(scheduler)
                         .open()) {
             for (Revision next : List.of(HOLDING, at(10))) {
-                mover.propose(next.version() - 1, next, "move").toCompletableFuture().join();
+                mover.propose(next.version() - 1, next, "move")
+                        .toCompletableFuture()
+                        .join();
                 scheduler.advance(Duration.ofMillis(10));
                 assertThat(router.current()).isEqualTo(next);
             }

@@ -28,22 +28,34 @@ import picocli.CommandLine.Parameters;
 /** The arguments that say which topology changes, and into what. */
 final class GoalOptions {
 
-    @Parameters(paramLabel = "BEFORE AFTER", arity = "0..2", description = "The file or store that the routers follow, and the document that it shall hold.")
+    @Parameters(
+            paramLabel = "BEFORE AFTER",
+            arity = "0..2",
+            description = "The file or store that the routers follow, and the document that it shall hold.")
     private List<TopologyName> documents = List.of();
 
-    @Option(names = {"-t", "--topology"}, paramLabel = "STORE", description = "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY (default: the file of your up that has embedded nodes).")
+    @Option(
+            names = {"-t", "--topology"},
+            paramLabel = "STORE",
+            description =
+                    "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY (default: the file of your up that has embedded nodes).")
     private @Nullable TopologyName store;
 
     @Mixin
     private ChangeOptions edit = new ChangeOptions();
 
-    @Option(names = "--placement", paramLabel = "TYPE", description = "How the nodes are placed afterwards, as in plan.")
+    @Option(
+            names = "--placement",
+            paramLabel = "TYPE",
+            description = "How the nodes are placed afterwards, as in plan.")
     private @Nullable String placement;
 
     @Option(names = "--reverse", description = "Bring the keys of the last move back, with all that was written since.")
     private boolean reverse;
 
-    @Option(names = "--cancel", description = "End the move that is under way, and delete what a move has left behind. It does not ask.")
+    @Option(
+            names = "--cancel",
+            description = "End the move that is under way, and delete what a move has left behind. It does not ask.")
     private boolean cancel;
 
     boolean cancels() {
@@ -52,9 +64,12 @@ final class GoalOptions {
 
     /** Checks that the arguments fit together, and gives what the routers follow. */
     TopologyName origin() {
-        long goals = Stream.of(!documents.isEmpty(), !edit.isEmpty() || placement != null, reverse, cancel).filter(given -> given).count();
+        long goals = Stream.of(!documents.isEmpty(), !edit.isEmpty() || placement != null, reverse, cancel)
+                .filter(given -> given)
+                .count();
         if (goals != 1 || (!documents.isEmpty() && (documents.size() != 2 || store != null))) {
-            throw refused("name either BEFORE and AFTER, or -t with one of these: a change (--add, --remove, --weight, --replace, --placement), --reverse, --cancel");
+            throw refused(
+                    "name either BEFORE and AFTER, or -t with one of these: a change (--add, --remove, --weight, --replace, --placement), --reverse, --cancel");
         }
         if (!documents.isEmpty()) {
             return documents.get(0);
@@ -62,11 +77,14 @@ final class GoalOptions {
         if (store != null) {
             return store;
         }
-        List<String> served = ServerOrder.servedFiles().stream().map(Path::toString).toList();
+        List<String> served =
+                ServerOrder.servedFiles().stream().map(Path::toString).toList();
         if (served.size() != 1) {
-            throw refused(served.isEmpty()
-                    ? "no topology: name the one that the routers follow with -t, or start clockwise up for a demo"
-                    : "several topologies have embedded nodes (" + Wording.list(served, 5) + "): name one with -t");
+            throw refused(
+                    served.isEmpty()
+                            ? "no topology: name the one that the routers follow with -t, or start clockwise up for a demo"
+                            : "several topologies have embedded nodes (" + Wording.list(served, 5)
+                                    + "): name one with -t");
         }
         return new TopologyName(served.get(0));
     }
@@ -81,13 +99,15 @@ final class GoalOptions {
             Publisher.requireNoMoveIn(draft);
             return draft;
         }
-        NamedTopology changed = edit.of(before, placement == null ? null : TopologyOptions.plannedRule(placement), terminal);
+        NamedTopology changed =
+                edit.of(before, placement == null ? null : TopologyOptions.plannedRule(placement), terminal);
         Topology after = changed.topology();
         for (Node node : changed.topology().nodes()) {
             boolean joins = before.topology().node(node.id()).isEmpty();
             if (joins && node.address() == null && !node.id().contains(":")) {
                 if (!ServerOrder.isPossibleFor(origin)) {
-                    throw refused("node " + node.quotedId() + " has no address: add --address " + node.id() + "=redis://HOST:PORT");
+                    throw refused("node " + node.quotedId() + " has no address: add --address " + node.id()
+                            + "=redis://HOST:PORT");
                 }
                 after = after.with(node.withAddress(NodeAddress.EMBEDDED));
             }
@@ -98,12 +118,17 @@ final class GoalOptions {
     private static NamedTopology beforeLastMove(Revision present, TopologySource source) {
         Optional<LastMove> found = LastMove.in(source);
         // Whoever wants to end a move that is under way must not undo the one before it by mistake.
-        if (present.next().isPresent() && found.filter(last -> same(last.before(), present.next().get())).isEmpty()) {
-            throw refused("a move is under way (version " + present.version() + " is " + present.state().word() + "), and its keys are still at their old owners: end it with --cancel");
+        if (present.next().isPresent()
+                && found.filter(last -> same(last.before(), present.next().get()))
+                        .isEmpty()) {
+            throw refused("a move is under way (version " + present.version() + " is "
+                    + present.state().word() + "), and its keys are still at their old owners: end it with --cancel");
         }
-        LastMove last = found.orElseThrow(() -> refused("the history of " + source.name() + " has no move to reverse: name the change that you want"));
+        LastMove last = found.orElseThrow(() ->
+                refused("the history of " + source.name() + " has no move to reverse: name the change that you want"));
         if (!same(last.after(), present.topology())) {
-            throw refused("the topology has changed since the last move, and --reverse would undo that too: see clockwise topology history, and name the change that you want");
+            throw refused(
+                    "the topology has changed since the last move, and --reverse would undo that too: see clockwise topology history, and name the change that you want");
         }
         return new NamedTopology("as before the last move", present.then(last.before()));
     }
@@ -113,10 +138,15 @@ final class GoalOptions {
         long version = after.revision().version();
         boolean stale = !documents.isEmpty()
                 && version <= present.version()
-                && source.history(version - 1, present.version()).stream().anyMatch(entry -> !same(entry.revision().topology(), present.topology()));
+                && source.history(version - 1, present.version()).stream()
+                        .anyMatch(entry -> !same(entry.revision().topology(), present.topology()));
         return stale
-                ? List.of(new Finding(Finding.Level.RISK, "old-document", after.name() + " has version " + version
-                        + " and may undo a newer change: read the plan, then give it version " + (present.version() + 1)))
+                ? List.of(new Finding(
+                        Finding.Level.RISK,
+                        "old-document",
+                        after.name() + " has version " + version
+                                + " and may undo a newer change: read the plan, then give it version "
+                                + (present.version() + 1)))
                 : List.of();
     }
 

@@ -77,10 +77,15 @@ public final class MoveCommand implements Callable<Integer> {
     @Mixin
     private NodeTrustOption trust = new NodeTrustOption();
 
-    @Option(names = "--all-keys", description = "Look at every key before the move, to name all big ones (default: a sample).")
+    @Option(
+            names = "--all-keys",
+            description = "Look at every key before the move, to name all big ones (default: a sample).")
     private boolean allKeys;
 
-    @Option(names = "--patience", paramLabel = "SECONDS", description = "How long the switch waits for a late router before it shuts it out (default 1).")
+    @Option(
+            names = "--patience",
+            paramLabel = "SECONDS",
+            description = "How long the switch waits for a late router before it shuts it out (default 1).")
     private String patience = "1";
 
     @Option(names = "--yes", description = "Do not ask.")
@@ -105,7 +110,8 @@ public final class MoveCommand implements Callable<Integer> {
                 .withPatience(Duration.ofSeconds(Numbers.whole("--patience", patience, 1, 10, "1")));
         TopologyName origin = goal.origin();
         origin.files().stream().filter(Files::exists).forEach(Publisher::requireWritable);
-        try (TopologySource source = Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
+        try (TopologySource source =
+                        Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
                 ServerOrder embedded = new ServerOrder()) {
             if (goal.cancels()) {
                 return run(origin, source, options, Mover::cancel);
@@ -121,7 +127,10 @@ public final class MoveCommand implements Callable<Integer> {
                 Publisher.requirePlain(present, force);
             } else {
                 showPlan(before, new NamedTopology(wanted.name(), present.then(after)));
-                Preflight preflight = Phase.of(terminal, "checking the servers", () -> Preflight.of(source, present, after, allKeys, trust::addTo))
+                Preflight preflight = Phase.of(
+                                terminal,
+                                "checking the servers",
+                                () -> Preflight.of(source, present, after, allKeys, trust::addTo))
                         .with(goal.findings(present, wanted, source))
                         .with(lostTag(present.topology(), after));
                 if (!accepts(preflight, options.throttle())) {
@@ -135,7 +144,11 @@ public final class MoveCommand implements Callable<Integer> {
     /** A new rule without the tag of the old one would break the commands on several keys. */
     private static List<Finding> lostTag(Topology before, Topology after) {
         return !before.rule().equals(after.rule()) && joinsTags(before) && !joinsTags(after)
-                ? List.of(new Finding(Finding.Level.RISK, "tags", "keys such as {u}:1 and {u}:2 would no longer stay together: keep the tag, as in --placement '{ type: slots, tag: \"{}\" }'"))
+                ? List.of(
+                        new Finding(
+                                Finding.Level.RISK,
+                                "tags",
+                                "keys such as {u}:1 and {u}:2 would no longer stay together: keep the tag, as in --placement '{ type: slots, tag: \"{}\" }'"))
                 : List.of();
     }
 
@@ -167,7 +180,8 @@ public final class MoveCommand implements Callable<Integer> {
         boolean refused = preflight.has(Finding.Level.REFUSED);
         printJson(origin, refused ? "refused" : "declined");
         if (refused) {
-            throw new Fault("the checks refuse this move (" + preflight.findings().get(0).name() + "): see docs/moving.md; nothing was changed");
+            throw new Fault("the checks refuse this move ("
+                    + preflight.findings().get(0).name() + "): see docs/moving.md; nothing was changed");
         }
         String remedy = preflight.has(Finding.Level.RISK) && !force
                 ? ": remove each risk, or add --force to accept it"
@@ -200,7 +214,8 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    private Outcome keepingComments(TopologyName origin, Revision before, Supplier<Outcome> work, Consumer<String> notes) {
+    private Outcome keepingComments(
+            TopologyName origin, Revision before, Supplier<Outcome> work, Consumer<String> notes) {
         Path file = origin.file();
         if (file == null || !report.hasPlan()) {
             return work.get();

@@ -54,14 +54,20 @@ final class MoveJson {
 
     private static void writePreflight(Preflight preflight, Json json) {
         json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).flag("sawAll", preflight.sawAll());
-        json.array("bigKeys", preflight.bigKeys(), big -> json.object(() -> json.key(big.key(), 0, big.key().length)
-                .text("type", big.type())
-                .number("elements", big.elements())
-                .number("bytes", big.bytes())
-                .number("heldMillis", millis(big.copyTime()))));
-        json.array("findings", preflight.findings(), finding -> json.object(() -> json.text("level", MoveText.level(finding))
-                .text("name", finding.name())
-                .text("text", finding.text())));
+        json.array(
+                "bigKeys",
+                preflight.bigKeys(),
+                big -> json.object(() -> json.key(big.key(), 0, big.key().length)
+                        .text("type", big.type())
+                        .number("elements", big.elements())
+                        .number("bytes", big.bytes())
+                        .number("heldMillis", millis(big.copyTime()))));
+        json.array(
+                "findings",
+                preflight.findings(),
+                finding -> json.object(() -> json.text("level", MoveText.level(finding))
+                        .text("name", finding.name())
+                        .text("text", finding.text())));
     }
 
     private static void writeOutcome(Outcome outcome, Json json) {

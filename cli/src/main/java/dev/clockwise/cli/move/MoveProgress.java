@@ -24,7 +24,8 @@ final class MoveProgress implements Progress, AutoCloseable {
     private static final long WARM_NANOS = 1_000_000_000L;
 
     private final Terminal terminal;
-    private final ExecutorService printer = Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
+    private final ExecutorService printer =
+            Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
     private Step step = Step.BEGIN;
     private long begunAt;
     private long toldAt;

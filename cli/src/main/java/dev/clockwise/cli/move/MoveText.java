@@ -51,7 +51,9 @@ final class MoveText {
             if (old.isEmpty()) {
                 terminal.line(node.id() + " is the server at " + server + ".");
             } else if (!old.get().equals(server)) {
-                terminal.line(Styled.bold("All keys of " + node.id() + " move"), " from " + old.get() + " to " + server + ".");
+                terminal.line(
+                        Styled.bold("All keys of " + node.id() + " move"),
+                        " from " + old.get() + " to " + server + ".");
             }
         }
     }
@@ -63,11 +65,13 @@ final class MoveText {
             terminal.line(
                     Styled.bold("To copy: " + Wording.plural(preflight.keys(), "key")),
                     preflight.sawAll() ? " (counted)" : " (estimated)",
-                    ", about " + Wording.bytes(preflight.bytes()) + " of memory. Expect " + range(soonest, latest) + ".");
+                    ", about " + Wording.bytes(preflight.bytes()) + " of memory. Expect " + range(soonest, latest)
+                            + ".");
             bigKeys(preflight);
         }
         if (preflight.findings().isEmpty()) {
-            terminal.line("Checked versions, memory, eviction, persistence, rights, databases and clients: no finding.");
+            terminal.line(
+                    "Checked versions, memory, eviction, persistence, rights, databases and clients: no finding.");
         }
         for (Finding finding : preflight.findings()) {
             terminal.line(Styled.boldWarning(level(finding) + " (" + finding.name() + "): "), finding.text());
@@ -84,10 +88,20 @@ final class MoveText {
         if (!all.isEmpty()) {
             terminal.line();
             Table table = new Table("BIG KEY", "TYPE", ">ELEMENTS", ">MEMORY", ">HELD ABOUT");
-            all.stream().limit(LISTED).forEach(big -> table.row(
-                    big.name(), big.type(), big.elements() == 0 ? "-" : Wording.count(big.elements()), Wording.bytes(big.bytes()), time(big.copyTime())));
-            table.note(all.size() > LISTED ? "and " + Wording.count(all.size() - LISTED) + " more (--json lists all)" : "")
-                    .note("Only a big key that keeps changing is held, and only its writes wait. The times of such keys add up.")
+            all.stream()
+                    .limit(LISTED)
+                    .forEach(big -> table.row(
+                            big.name(),
+                            big.type(),
+                            big.elements() == 0 ? "-" : Wording.count(big.elements()),
+                            Wording.bytes(big.bytes()),
+                            time(big.copyTime())));
+            table.note(
+                            all.size() > LISTED
+                                    ? "and " + Wording.count(all.size() - LISTED) + " more (--json lists all)"
+                                    : "")
+                    .note(
+                            "Only a big key that keeps changing is held, and only its writes wait. The times of such keys add up.")
                     .print(terminal);
             terminal.line();
         }
@@ -108,11 +122,14 @@ final class MoveText {
         }
         terminal.line();
         if (moved && outcome.attempts() > 0) {
-            terminal.line(Styled.bold("Moved " + Wording.plural(outcome.keys(), "key") + " in " + time(outcome.took()) + "."),
+            terminal.line(
+                    Styled.bold("Moved " + Wording.plural(outcome.keys(), "key") + " in " + time(outcome.took()) + "."),
                     " Their commands were held for " + time(outcome.hold()) + ".",
                     outcome.pause().isZero() ? "" : " Writes of big keys waited " + time(outcome.pause()) + ".");
-            terminal.line("Copied " + Wording.bytes(outcome.bytes()) + ", compared " + Wording.plural(outcome.compared(), "value")
-                    + ", deleted " + Wording.plural(outcome.removed(), "leftover key") + ". The topology is at version " + outcome.revision().version() + ".");
+            terminal.line("Copied " + Wording.bytes(outcome.bytes()) + ", compared "
+                    + Wording.plural(outcome.compared(), "value") + ", deleted "
+                    + Wording.plural(outcome.removed(), "leftover key") + ". The topology is at version "
+                    + outcome.revision().version() + ".");
             terminal.line("To go back: " + command(origin, "--reverse"));
         } else {
             terminal.line(Styled.bold("The move is cancelled."), " The old owners serve all keys. " + deleted);
@@ -124,7 +141,9 @@ final class MoveText {
         if (outcome.problem() != null) {
             switch (outcome.end()) {
                 case FAILED, OVERTAKEN -> terminal.tell("clockwise move: " + outcome.problem());
-                case MOVED, CANCELLED -> terminal.warn("warning: " + outcome.problem() + "; to delete them, run " + command(origin, "--cancel"));
+                case MOVED, CANCELLED ->
+                    terminal.warn(
+                            "warning: " + outcome.problem() + "; to delete them, run " + command(origin, "--cancel"));
             }
         }
     }
@@ -136,15 +155,21 @@ final class MoveText {
     /** {@code 12 ms}, {@code 2.5 s}, {@code 4 min}. */
     static String time(Duration time) {
         long millis = time.plusNanos(999_999).toMillis();
-        return millis < 1000 ? millis + " ms" : millis < 120_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : roughly(time);
+        return millis < 1000
+                ? millis + " ms"
+                : millis < 120_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : roughly(time);
     }
 
     /** {@code 3 s to 12 s}. */
     static String range(Duration soonest, Duration latest) {
-        return roughly(soonest).equals(roughly(latest)) ? "about " + roughly(latest) : roughly(soonest) + " to " + roughly(latest);
+        return roughly(soonest).equals(roughly(latest))
+                ? "about " + roughly(latest)
+                : roughly(soonest) + " to " + roughly(latest);
     }
 
     private static String roughly(Duration time) {
-        return time.toMinutes() < 2 ? (time.toSeconds() + 1) + " s" : Wording.count(time.plusSeconds(30).toMinutes()) + " min";
+        return time.toMinutes() < 2
+                ? (time.toSeconds() + 1) + " s"
+                : Wording.count(time.plusSeconds(30).toMinutes()) + " min";
     }
 }

@@ -15,14 +15,19 @@ final class ThrottleOption {
 
     private static final Pattern LIMIT = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(ms|keys/s|MB/s)");
 
-    @Option(names = "--throttle", paramLabel = "LIMITS", description = "Limits, divided by commas: 5000keys/s, 20MB/s, or how long a client may wait behind a batch of the move (default 0.4ms).")
+    @Option(
+            names = "--throttle",
+            paramLabel = "LIMITS",
+            description =
+                    "Limits, divided by commas: 5000keys/s, 20MB/s, or how long a client may wait behind a batch of the move (default 0.4ms).")
     private List<String> limits = List.of();
 
     Throttle throttle() {
         Duration delay = Throttle.DEFAULT.delay();
         long keys = 0;
         long bytes = 0;
-        for (String limit : limits.stream().flatMap(each -> Stream.of(each.split(",", -1))).toList()) {
+        for (String limit :
+                limits.stream().flatMap(each -> Stream.of(each.split(",", -1))).toList()) {
             Matcher parts = LIMIT.matcher(limit.strip());
             double number = parts.matches() ? Double.parseDouble(parts.group(1)) : 0;
             if (number == 0) {

@@ -138,12 +138,13 @@ public final class PlanCommand implements Callable<Integer> {
             return;
         }
         if (before.state() != Revision.State.PLAIN) {
-            terminal.tell("note: a move is under way (version " + before.version() + " is " + before.state().word()
-                    + "); this plan starts from the owners before it");
+            terminal.tell("note: a move is under way (version " + before.version() + " is "
+                    + before.state().word() + "); this plan starts from the owners before it");
         } else if (!json
                 && after.replicas() == 1
                 && (!report.flows().isEmpty() || report.changes().ofAddressesOnly())
-                && after.nodes().stream().anyMatch(node -> String.valueOf(node.address()).matches("rediss?://.*"))) {
+                && after.nodes().stream()
+                        .anyMatch(node -> String.valueOf(node.address()).matches("rediss?://.*"))) {
             terminal.printEvenUnread(() -> terminal.line(
                     Styled.dim("To make this change under traffic and take the keys along, use clockwise move.")));
         }

@@ -60,8 +60,10 @@ public final class Publisher {
     /** Refuses to end a move by accident. */
     public static void requirePlain(Revision present, boolean force) {
         if (!force && present.state() != Revision.State.PLAIN) {
-            throw new Fault("a move is under way (version " + present.version() + " is "
-                    + present.state().word() + "): wait for its end, run clockwise move --cancel, or add --force to cancel it; nothing was written");
+            throw new Fault(
+                    "a move is under way (version " + present.version() + " is "
+                            + present.state().word()
+                            + "): wait for its end, run clockwise move --cancel, or add --force to cancel it; nothing was written");
         }
     }
 

@@ -20,11 +20,13 @@ public final class EndSignal implements AutoCloseable {
 
     /** Catches the signal from now on, and then runs {@code reaction} on another thread. */
     public EndSignal(Runnable reaction) {
-        hook = new Thread(() -> {
-            end.countDown();
-            reaction.run();
-            closed.join();
-        }, "clockwise-end");
+        hook = new Thread(
+                () -> {
+                    end.countDown();
+                    reaction.run();
+                    closed.join();
+                },
+                "clockwise-end");
         Runtime.getRuntime().addShutdownHook(hook);
     }
 

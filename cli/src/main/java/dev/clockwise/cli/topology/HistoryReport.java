@@ -25,8 +25,10 @@ record HistoryReport(List<Step> steps) implements Report {
     public void print(Terminal terminal) {
         for (Step step : steps) {
             printHead(step.entry(), terminal);
-            if (step.previous() != null && step.previous().version() != step.entry().version() - 1) {
-                terminal.line("  compared with version " + step.previous().version() + ", as the history has none between them:");
+            if (step.previous() != null
+                    && step.previous().version() != step.entry().version() - 1) {
+                terminal.line("  compared with version " + step.previous().version()
+                        + ", as the history has none between them:");
             }
             if (step.plan() == null) {
                 terminal.line("  "
@@ -43,7 +45,10 @@ record HistoryReport(List<Step> steps) implements Report {
     private static void printEndOfMove(Step step, Terminal terminal) {
         Revision previous = step.previous();
         if (previous != null && previous.state() != Revision.State.PLAIN) {
-            terminal.line(step.entry().revision().completes(previous) ? "  the move has switched" : "  the move was cancelled");
+            terminal.line(
+                    step.entry().revision().completes(previous)
+                            ? "  the move has switched"
+                            : "  the move was cancelled");
         }
     }
 
@@ -69,7 +74,11 @@ record HistoryReport(List<Step> steps) implements Report {
                 step -> json.object(() -> {
                     writeHead(step.entry(), json);
                     json.number("epoch", step.entry().revision().topology().epoch())
-                            .count("previous", step.previous() == null ? null : step.previous().version());
+                            .count(
+                                    "previous",
+                                    step.previous() == null
+                                            ? null
+                                            : step.previous().version());
                     ChangeReport.writePlan(step.plan(), json);
                 }));
     }

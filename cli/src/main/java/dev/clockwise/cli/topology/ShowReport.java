@@ -28,7 +28,8 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
             terminal.line();
             terminal.line(Styled.bold("After the move:"));
             printTopology(next, terminal);
-            terminal.line("If no clockwise move runs any more, start it again, or end the move with clockwise move --cancel.");
+            terminal.line(
+                    "If no clockwise move runs any more, start it again, or end the move with clockwise move --cancel.");
         });
     }
 

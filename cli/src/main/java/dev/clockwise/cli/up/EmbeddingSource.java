@@ -142,7 +142,9 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
                 desk = new ServerDesk(path, this);
             }
         } catch (IOException e) {
-            LOG.warn("clockwise move cannot add embedded nodes ({}): set java.io.tmpdir to a short path", e.getMessage());
+            LOG.warn(
+                    "clockwise move cannot add embedded nodes ({}): set java.io.tmpdir to a short path",
+                    e.getMessage());
         }
     }
 
@@ -250,10 +252,10 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     public synchronized void close() {
         closed = true;
         served.close();
-        try (servers; file; ServerDesk unused = desk) {
-            for (Revision now = file.current();
-                    servers.areNamedBy(now);
-                    now = file.current()) {
+        try (servers;
+                file;
+                ServerDesk unused = desk) {
+            for (Revision now = file.current(); servers.areNamedBy(now); now = file.current()) {
                 replace(now, servers.withWords(now.topology()));
             }
         } catch (IOException e) {

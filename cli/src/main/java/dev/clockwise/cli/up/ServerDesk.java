@@ -44,7 +44,8 @@ final class ServerDesk implements AutoCloseable {
         socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             socket.bind(UnixDomainSocketAddress.of(watchdog.folder().resolve(SOCKET)));
-            Files.writeString(watchdog.folder().resolve(SERVES), topology.toRealPath().toString());
+            Files.writeString(
+                    watchdog.folder().resolve(SERVES), topology.toRealPath().toString());
         } catch (IOException e) {
             close();
             throw e;

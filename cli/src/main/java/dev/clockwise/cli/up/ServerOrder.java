@@ -41,10 +41,12 @@ public final class ServerOrder implements AutoCloseable {
 
     private static Optional<Path> deskOf(TopologyName name) {
         Path file = name.file();
-        return file == null ? Optional.empty() : desks().entrySet().stream()
-                .filter(desk -> OutputFiles.isSame(desk.getKey(), file))
-                .map(Map.Entry::getValue)
-                .findFirst();
+        return file == null
+                ? Optional.empty()
+                : desks().entrySet().stream()
+                        .filter(desk -> OutputFiles.isSame(desk.getKey(), file))
+                        .map(Map.Entry::getValue)
+                        .findFirst();
     }
 
     private static Map<Path, Path> desks() {
@@ -84,8 +86,10 @@ public final class ServerOrder implements AutoCloseable {
                 try {
                     filled = filled.with(node.withAddress(order(name)));
                 } catch (IOException e) {
-                    throw new Fault("node " + node.quotedId() + " got no embedded server (" + e.getMessage()
-                            + "): give it a redis://HOST:PORT; nothing was changed", e);
+                    throw new Fault(
+                            "node " + node.quotedId() + " got no embedded server (" + e.getMessage()
+                                    + "): give it a redis://HOST:PORT; nothing was changed",
+                            e);
                 }
             }
         }
@@ -93,7 +97,8 @@ public final class ServerOrder implements AutoCloseable {
     }
 
     private String order(TopologyName name) throws IOException {
-        Path desk = deskOf(name).orElseThrow(() -> new IOException("no up of yours serves " + name + " with embedded nodes"));
+        Path desk = deskOf(name)
+                .orElseThrow(() -> new IOException("no up of yours serves " + name + " with embedded nodes"));
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(desk));
         open.add(channel);
         String answer = new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8)).readLine();

@@ -115,7 +115,8 @@ final class Traffic implements AutoCloseable {
     private void tell(Topology topology) {
         String missed = Wording.plural(misses, "miss", "misses");
         terminal.printEvenUnread(() -> terminal.line(
-                "traffic on " + Wording.plural(topology.nodes().size(), "node") + ", epoch " + topology.epoch() + ": " + Wording.plural(reads, "read") + " so far, ",
+                "traffic on " + Wording.plural(topology.nodes().size(), "node") + ", epoch " + topology.epoch() + ": "
+                        + Wording.plural(reads, "read") + " so far, ",
                 misses == 0 ? Styled.bold(missed) : Styled.boldWarning(missed),
                 ", " + Wording.plural(old, "old value") + ", " + Wording.plural(errors, "error")));
     }

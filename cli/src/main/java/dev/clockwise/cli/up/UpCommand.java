@@ -113,7 +113,10 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--open", description = "Open the page in a browser. The variable BROWSER can name the program.")
     private boolean open;
 
-    @Option(names = "--traffic", description = "Read and write 1,000 keys all the time, and print the misses. They are named clockwise-traffic:N, and expire after a day.")
+    @Option(
+            names = "--traffic",
+            description =
+                    "Read and write 1,000 keys all the time, and print the misses. They are named clockwise-traffic:N, and expire after a day.")
     private boolean traffic;
 
     public UpCommand(Terminal terminal) {
@@ -137,7 +140,8 @@ public final class UpCommand implements Callable<Integer> {
         }
         if (config != null) {
             if (traffic) {
-                throw new Fault("--traffic does not go with -c, whose clusters may need a login: use -t; nothing was started");
+                throw new Fault(
+                        "--traffic does not go with -c, whose clusters may need a login: use -t; nothing was started");
             }
             if (embedded != null || port != null || threads != null || adminPort != null || topology.isGiven()) {
                 throw new Fault(
@@ -171,7 +175,9 @@ public final class UpCommand implements Callable<Integer> {
             listener.showNameplates();
             PageAddress.tell(terminal, admin, open);
             tell(listener, admin, source, inside);
-            try (Traffic client = traffic ? new Traffic(listener.address(), () -> source.current().topology(), terminal) : null) {
+            try (Traffic client = traffic
+                    ? new Traffic(listener.address(), () -> source.current().topology(), terminal)
+                    : null) {
                 signal.await();
             }
             listener.drain(PATIENCE);
@@ -226,7 +232,8 @@ public final class UpCommand implements Callable<Integer> {
         Topology now = source.current().topology();
         int at = listener.address().getPort();
         terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
-                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", version " + source.current().version());
+                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", version "
+                + source.current().version());
         for (Node node : now.nodes()) {
             terminal.line("  " + Wording.id(node) + " at " + shownAddress(node)
                     + (source instanceof EmbeddingSource own && own.started(node)

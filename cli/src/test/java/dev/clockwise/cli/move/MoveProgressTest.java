@@ -21,17 +21,34 @@ class MoveProgressTest {
     private static String told(boolean screen) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         AtomicLong clock = new AtomicLong();
-        Terminal terminal = new Terminal(InputStream.nullInputStream(), new Output(OutputStream.nullOutputStream()),
-                new PrintStream(err, true, StandardCharsets.UTF_8), screen, screen, screen, 80, clock::get, (nanos, task) -> () -> {});
+        Terminal terminal = new Terminal(
+                InputStream.nullInputStream(),
+                new Output(OutputStream.nullOutputStream()),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                screen,
+                screen,
+                screen,
+                80,
+                clock::get,
+                (nanos, task) -> () -> {});
         try (MoveProgress progress = new MoveProgress(terminal)) {
             synchronized (err) {
                 progress.step(Step.COPY);
                 for (long second = 1; second <= 6; second++) {
                     clock.set(second * 1_000_000_000);
-                    progress.copied(new Copied(second * 1_000_000, second << 30, 10_000_000, 3, Duration.ofMinutes(10), Duration.ofMinutes(25), 0));
+                    progress.copied(new Copied(
+                            second * 1_000_000,
+                            second << 30,
+                            10_000_000,
+                            3,
+                            Duration.ofMinutes(10),
+                            Duration.ofMinutes(25),
+                            0));
                 }
                 progress.step(Step.HOLD);
-                assertThat(err.size()).as("the move's own thread has not printed").isZero();
+                assertThat(err.size())
+                        .as("the move's own thread has not printed")
+                        .isZero();
             }
         }
         return err.toString(StandardCharsets.UTF_8);
@@ -39,12 +56,17 @@ class MoveProgressTest {
 
     @Test
     void aPipeGetsFewWholeLines() {
-        assertThat(told(false).lines()).containsExactly(
-                "copying, while the old owners serve", "  5,000,000 of 10,000,000 keys, 5 GiB, 10 min to 25 min left", "switching the routers");
+        assertThat(told(false).lines())
+                .containsExactly(
+                        "copying, while the old owners serve",
+                        "  5,000,000 of 10,000,000 keys, 5 GiB, 10 min to 25 min left",
+                        "switching the routers");
     }
 
     @Test
     void aTerminalRewritesOneLineThatFits() {
-        assertThat(told(true)).contains("\r\u001b[K  ██████···· 6,000,000 of 10,000,000 keys, 6 GiB, 10 min to 25 min left\r\u001b[Kswitching");
+        assertThat(told(true))
+                .contains(
+                        "\r\u001b[K  ██████···· 6,000,000 of 10,000,000 keys, 6 GiB, 10 min to 25 min left\r\u001b[Kswitching");
     }
 }

@@ -24,14 +24,16 @@ record Action(List<String> lines, Function<List<String>, Effect> effect) {
 
     /** The list must have an item. */
     static Action pop(String key) {
-        return of("BLPOP " + key + " 0", items -> new Effect(List.of(key, items.get(0)), items.subList(1, items.size())));
+        return of(
+                "BLPOP " + key + " 0", items -> new Effect(List.of(key, items.get(0)), items.subList(1, items.size())));
     }
 
     static Action transaction(Action first, Action second) {
         return new Action(List.of("MULTI", first.lines.get(0), second.lines.get(0), "EXEC"), items -> {
             Effect one = first.effect.apply(items);
             Effect two = second.effect.apply(one.items());
-            return new Effect(Stream.concat(one.reply().stream(), two.reply().stream()).toList(), two.items());
+            return new Effect(
+                    Stream.concat(one.reply().stream(), two.reply().stream()).toList(), two.items());
         });
     }
 }

@@ -34,8 +34,10 @@ final class Keepers {
             Files.writeString(folder.resolve("myid"), "" + (member + 1));
             Path settings = Files.writeString(folder.resolve("zoo.cfg"), settings(member, folder));
             Path hosts = Files.writeString(folder.resolve("hosts"), hosts(member, network));
-            members.add(site.start(name(member),
-                    Program.with(Program.java(QuorumPeerMain.class, "-Djdk.net.hosts.file=" + hosts), settings.toString())));
+            members.add(site.start(
+                    name(member),
+                    Program.with(
+                            Program.java(QuorumPeerMain.class, "-Djdk.net.hosts.file=" + hosts), settings.toString())));
         }
         awaitAll();
     }
@@ -46,10 +48,18 @@ final class Keepers {
 
     /** A proxy accepts a follower before the new leader listens. That election fails, so the limits are short. */
     private String settings(int member, Path folder) {
-        List<String> lines = new ArrayList<>(List.of("tickTime=500", "initLimit=4", "syncLimit=4", "maxClientCnxns=0",
-                "admin.enableServer=false", "dataDir=" + folder, "clientPortAddress=127.0.0.1", "clientPort=" + ports.get(member)));
+        List<String> lines = new ArrayList<>(List.of(
+                "tickTime=500",
+                "initLimit=4",
+                "syncLimit=4",
+                "maxClientCnxns=0",
+                "admin.enableServer=false",
+                "dataDir=" + folder,
+                "clientPortAddress=127.0.0.1",
+                "clientPort=" + ports.get(member)));
         for (int each = 0; each < COUNT; each++) {
-            lines.add("server." + (each + 1) + "=" + name(each) + ":" + ports.get(COUNT + each) + ":" + ports.get(2 * COUNT + each));
+            lines.add("server." + (each + 1) + "=" + name(each) + ":" + ports.get(COUNT + each) + ":"
+                    + ports.get(2 * COUNT + each));
         }
         return String.join("\n", lines);
     }
@@ -62,7 +72,10 @@ final class Keepers {
             if (network != null && other != member) {
                 host = "127.0.0." + (2 + member);
                 for (int port : List.of(ports.get(COUNT + other), ports.get(2 * COUNT + other))) {
-                    network.link(name(member), name(other), FaultProxy.start(new InetSocketAddress(InetAddress.getAllByName(host)[0], port), port));
+                    network.link(
+                            name(member),
+                            name(other),
+                            FaultProxy.start(new InetSocketAddress(InetAddress.getAllByName(host)[0], port), port));
                 }
             }
             hosts.append(host).append(' ').append(name(other)).append('\n');
@@ -92,7 +105,8 @@ final class Keepers {
     Program awaitAll() {
         AtomicInteger leader = new AtomicInteger();
         Program.until("all members of the store serve", () -> {
-            List<String> modes = ports.subList(0, COUNT).stream().map(Keepers::mode).toList();
+            List<String> modes =
+                    ports.subList(0, COUNT).stream().map(Keepers::mode).toList();
             leader.set(modes.indexOf("Mode: leader"));
             return leader.get() >= 0 && Collections.frequency(modes, "Mode: follower") == COUNT - 1;
         });
@@ -104,7 +118,10 @@ final class Keepers {
             socket.setSoTimeout(2000);
             socket.getOutputStream().write("srvr".getBytes(UTF_8));
             String status = new String(socket.getInputStream().readAllBytes(), UTF_8);
-            return status.lines().filter(line -> line.startsWith("Mode: ")).findFirst().orElse(status);
+            return status.lines()
+                    .filter(line -> line.startsWith("Mode: "))
+                    .findFirst()
+                    .orElse(status);
         } catch (IOException down) {
             return down.toString();
         }

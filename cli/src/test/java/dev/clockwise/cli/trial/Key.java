@@ -68,7 +68,9 @@ final class Key {
         }
         List<Action.Effect> effects = possible.stream().map(action.effect()).toList();
         if (reply.startsWith(UNKNOWN)) {
-            possible = Stream.concat(possible.stream(), effects.stream().map(Action.Effect::items)).distinct().toList();
+            possible = Stream.concat(possible.stream(), effects.stream().map(Action.Effect::items))
+                    .distinct()
+                    .toList();
             inDoubt |= possible.size() > 1;
             return Optional.empty();
         }

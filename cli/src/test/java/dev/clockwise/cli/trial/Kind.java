@@ -56,8 +56,12 @@ enum Kind {
             case TEXT -> List.of(String.join("", items));
             case EXPIRING -> List.of(items.get(items.size() - 1));
             case LIST, SET -> items;
-            case HASH, SORTED -> items.stream().flatMap(item -> Stream.of(item, item)).toList();
-            case STREAM -> items.stream().flatMap(item -> Stream.of(item + "-0", "field", item)).toList();
+            case HASH, SORTED ->
+                items.stream().flatMap(item -> Stream.of(item, item)).toList();
+            case STREAM ->
+                items.stream()
+                        .flatMap(item -> Stream.of(item + "-0", "field", item))
+                        .toList();
         };
     }
 

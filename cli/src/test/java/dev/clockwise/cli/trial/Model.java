@@ -54,7 +54,10 @@ final class Model {
             bigKeys.add(key(names.filter(moves).findFirst().orElseThrow(), kind, size));
         }
         keys.addAll(bigKeys);
-        Key hash = bigKeys.stream().filter(key -> key.kind == Kind.HASH).findFirst().orElseThrow();
+        Key hash = bigKeys.stream()
+                .filter(key -> key.kind == Kind.HASH)
+                .findFirst()
+                .orElseThrow();
         touchOfBigKey = Kind.HASH.add(hash.name, hash.items().get(0)).lines().get(0);
     }
 
@@ -74,7 +77,8 @@ final class Model {
     /** Takes a key that nobody has. Half of them are from a few hot keys, which change slowly. */
     Key take(SplittableRandom random) {
         while (true) {
-            long index = random.nextBoolean() ? items.get() / 50 + random.nextInt(HOT_KEYS) : random.nextInt(keys.size());
+            long index =
+                    random.nextBoolean() ? items.get() / 50 + random.nextInt(HOT_KEYS) : random.nextInt(keys.size());
             Key key = !bigKeys.isEmpty() && random.nextInt(200) == 0
                     ? bigKeys.get(random.nextInt(bigKeys.size()))
                     : keys.get((int) (index % keys.size()));
@@ -122,7 +126,9 @@ final class Model {
         try (Talk talk = Replies.connect(server.port())) {
             for (List<Key> batch : batches(owns)) {
                 List<String> lines = new ArrayList<>();
-                batch.forEach(key -> key.items().forEach(item -> lines.addAll(key.kind.add(key.name, item).lines())));
+                batch.forEach(key -> key.items()
+                        .forEach(item ->
+                                lines.addAll(key.kind.add(key.name, item).lines())));
                 Replies.request(talk, lines);
                 for (int i = 0; i < lines.size(); i++) {
                     talk.read();
@@ -137,14 +143,18 @@ final class Model {
         try (Talk talk = Replies.connect(server.port())) {
             Set<String> others = new HashSet<>(Replies.flat(talk.ask("KEYS *")));
             for (List<Key> batch : batches(owns)) {
-                Replies.request(talk, batch.stream()
-                        .flatMap(key -> Stream.of(key.kind.read(key.name).lines().get(0), "TTL " + key.name))
-                        .toList());
+                Replies.request(
+                        talk,
+                        batch.stream()
+                                .flatMap(key -> Stream.of(
+                                        key.kind.read(key.name).lines().get(0), "TTL " + key.name))
+                                .toList());
                 for (Key key : batch) {
                     others.remove(key.name);
                     key.judge(key.kind.read(key.name), Replies.next(talk)).ifPresent(wrongs::add);
                     long seconds = talk.readNumber();
-                    if (seconds != -2 && (key.kind == Kind.EXPIRING ? seconds < 80_000 || seconds > 86_500 : seconds != -1)) {
+                    if (seconds != -2
+                            && (key.kind == Kind.EXPIRING ? seconds < 80_000 || seconds > 86_500 : seconds != -1)) {
                         wrongs.add(key.name + " has the TTL " + seconds);
                     }
                 }

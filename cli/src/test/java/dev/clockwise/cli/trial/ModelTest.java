@@ -36,7 +36,9 @@ class ModelTest {
         Traffic traffic = new Traffic(model, server.port(), 100_000);
         try (traffic) {
             Traffic.awaitService(List.of(traffic));
-            Program.until("enough commands", () -> traffic.commands() > 5000 || !traffic.wrongs().isEmpty());
+            Program.until(
+                    "enough commands",
+                    () -> traffic.commands() > 5000 || !traffic.wrongs().isEmpty());
         }
         assertThat(traffic.wrongs()).isEmpty();
         assertThat(traffic.errors()).isEmpty();
@@ -44,17 +46,27 @@ class ModelTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "INCR COUNTER:0", "SET TEXT:1 100000002", "PERSIST EXPIRING:2", "EXPIRE LIST:3 86400", "RPOPLPUSH LIST:11 LIST:11",
-        "HSET HASH:4 100000008 1", "SPOP SET:big:0", "ZINCRBY SORTED:6 1 100000013", "DEL STREAM:7", "SET stray 1"})
+    @ValueSource(
+            strings = {
+                "INCR COUNTER:0", "SET TEXT:1 100000002", "PERSIST EXPIRING:2", "EXPIRE LIST:3 86400",
+                        "RPOPLPUSH LIST:11 LIST:11",
+                "HSET HASH:4 100000008 1", "SPOP SET:big:0", "ZINCRBY SORTED:6 1 100000013", "DEL STREAM:7",
+                        "SET stray 1"
+            })
     void theLastCheckFindsDamage(String damage) throws IOException {
         send(damage);
-        assertThat(model.differences(server, name -> true)).singleElement().asString().contains(damage.split(" ", -1)[1]);
+        assertThat(model.differences(server, name -> true))
+                .singleElement()
+                .asString()
+                .contains(damage.split(" ", -1)[1]);
     }
 
     @Test
     void theLastCheckFindsAKeyThatStayedAtItsOldOwner() throws IOException {
-        assertThat(model.differences(server, name -> !name.equals("SET:5"))).singleElement().asString().startsWith("SET:5 does not belong");
+        assertThat(model.differences(server, name -> !name.equals("SET:5")))
+                .singleElement()
+                .asString()
+                .startsWith("SET:5 does not belong");
     }
 
     @ParameterizedTest
@@ -69,8 +81,10 @@ class ModelTest {
 
     @Test
     void anUnknownOutcomeMayCountOnceAndARefusalNever() {
-        assertThat(IntStream.rangeClosed(0, 3).filter(count -> accepts(Key.UNKNOWN, count))).containsExactly(1, 2);
-        assertThat(IntStream.rangeClosed(0, 3).filter(count -> accepts("-NODEDOWN a", count))).containsExactly(1);
+        assertThat(IntStream.rangeClosed(0, 3).filter(count -> accepts(Key.UNKNOWN, count)))
+                .containsExactly(1, 2);
+        assertThat(IntStream.rangeClosed(0, 3).filter(count -> accepts("-NODEDOWN a", count)))
+                .containsExactly(1);
     }
 
     private static boolean accepts(String replyToIncr, int count) {

@@ -88,8 +88,10 @@ class MoveMeasures {
 
     @Test
     void reshard() throws Exception {
-        head("Beside redis-cli --cluster reshard",
-                "A fifth node joins four, without clients. Deletes are included. Rounds, in turns and on new servers: " + ROUNDS
+        head(
+                "Beside redis-cli --cluster reshard",
+                "A fifth node joins four, without clients. Deletes are included. Rounds, in turns and on new servers: "
+                        + ROUNDS
                         + ". Each figure is the median, and the range is behind it. Aim: twice the keys a second of reshard.",
                 "keys | who | moved | whole command, s | the move itself, s | its keys a second | servers' processor, s"
                         + " | clockwise is so many times as fast: whole | itself");
@@ -112,7 +114,10 @@ class MoveMeasures {
     }
 
     private static void compare(Strings strings, String who, List<Timing> runs, List<Timing> ours) {
-        row(strings, who, runs.get(0).keys(),
+        row(
+                strings,
+                who,
+                runs.get(0).keys(),
                 spread(runs, run -> run.whole().seconds()),
                 spread(runs, run -> run.own().seconds()),
                 Math.round(median(runs, Timing::ownRate)),
@@ -123,8 +128,10 @@ class MoveMeasures {
 
     @Test
     void waits() throws Exception {
-        head("The longest wait of a command",
-                MOVES + " moves, there and back. Keys: " + FEW + ". At each of three routers, a client writes a moving key"
+        head(
+                "The longest wait of a command",
+                MOVES + " moves, there and back. Keys: " + FEW
+                        + ". At each of three routers, a client writes a moving key"
                         + " every millisecond. A move counts with the longest wait of any client. Stores have three members.",
                 "source | median (best to worst), ms | aim for the median | longest in 2 s without a move | errors");
         for (String store : List.of("ZooKeeper", "etcd", "file")) {
@@ -140,16 +147,26 @@ class MoveMeasures {
                 while (moves.size() < MOVES) {
                     moves.add(stage.move().own());
                 }
-                ToDoubleFunction<Probe.Span> longest = span -> probes.stream().mapToDouble(probe -> probe.longestMillis(span)).max().orElseThrow();
-                row(store, spread(moves, longest), store.equals("file") ? 200 : 50, longest.applyAsDouble(calm), probes.stream().mapToInt(Probe::errors).sum());
+                ToDoubleFunction<Probe.Span> longest = span -> probes.stream()
+                        .mapToDouble(probe -> probe.longestMillis(span))
+                        .max()
+                        .orElseThrow();
+                row(
+                        store,
+                        spread(moves, longest),
+                        store.equals("file") ? 200 : 50,
+                        longest.applyAsDouble(calm),
+                        probes.stream().mapToInt(Probe::errors).sum());
             }
         }
     }
 
     @Test
     void others() throws Exception {
-        head("Commands on other keys",
-                "Keys: " + MILLION + ". A client writes a key that stays every millisecond, through one router. Each move is"
+        head(
+                "Commands on other keys",
+                "Keys: " + MILLION
+                        + ". A client writes a key that stays every millisecond, through one router. Each move is"
                         + " compared with the 3 s before its command. Times are in ms. Aim: p99 rises by 0.5 at most.",
                 "move | took, s | p50 without | p50 with | p99 without | p99 with | rise of p99 | longest with | errors so far");
         try (Stage stage = new Stage()) {
@@ -161,16 +178,26 @@ class MoveMeasures {
                 Probe.Span move = stage.move().own();
                 double without = probe.percentileMillis(calm, 99);
                 double with = probe.percentileMillis(move, 99);
-                row(stage.direction(), move.seconds(), probe.percentileMillis(calm, 50), probe.percentileMillis(move, 50),
-                        without, with, with - without, probe.longestMillis(move), probe.errors());
+                row(
+                        stage.direction(),
+                        move.seconds(),
+                        probe.percentileMillis(calm, 50),
+                        probe.percentileMillis(move, 50),
+                        without,
+                        with,
+                        with - without,
+                        probe.longestMillis(move),
+                        probe.errors());
             }
         }
     }
 
     @Test
     void writes() throws Exception {
-        head("30,000 writes a second on a node that gives",
-                "Keys: " + MILLION + ". On the way there, a fifth of the written keys moves. On the way back, all of them"
+        head(
+                "30,000 writes a second on a node that gives",
+                "Keys: " + MILLION
+                        + ". On the way there, a fifth of the written keys moves. On the way back, all of them"
                         + " move. Aim: the move ends.",
                 "move | keys moved | took, s | writes a second meanwhile | longest wait, ms | errors");
         try (Stage stage = new Stage()) {
@@ -179,7 +206,13 @@ class MoveMeasures {
                 try (Probe load = stage.probe(0, MILLION.writes(atGiver), 30)) {
                     warmUp();
                     Timing move = stage.move();
-                    row(stage.direction(), move.keys(), move.own().seconds(), Math.round(load.commandsASecond(move.own())), load.longestMillis(move.own()), load.errors());
+                    row(
+                            stage.direction(),
+                            move.keys(),
+                            move.own().seconds(),
+                            Math.round(load.commandsASecond(move.own())),
+                            load.longestMillis(move.own()),
+                            load.errors());
                 }
             }
         }
@@ -188,23 +221,35 @@ class MoveMeasures {
     @Test
     void hash() throws Exception {
         int fields = 1_000_000 / SCALE;
-        head("A big hash under writes",
-                "It has " + cell(fields) + " fields and moves, on ZooKeeper. Other keys: " + FEW + ". Three clients write every"
+        head(
+                "A big hash under writes",
+                "It has " + cell(fields) + " fields and moves, on ZooKeeper. Other keys: " + FEW
+                        + ". Three clients write every"
                         + " millisecond. Their longest waits are in ms. Aim: 50 at most on other keys.",
                 "move | took, s | keys that stay | other keys that move | the hash | errors so far");
         try (Stage stage = new Stage()) {
             stage.start("ZooKeeper", 1, FEW);
             Predicate<String> moves = stage.site.movingKeys();
-            String hash = Stream.iterate(0, i -> i + 1).map(i -> "hash:" + i).filter(moves.and(stage.site.keysOf(0, 4))).findFirst().orElseThrow();
+            String hash = Stream.iterate(0, i -> i + 1)
+                    .map(i -> "hash:" + i)
+                    .filter(moves.and(stage.site.keysOf(0, 4)))
+                    .findFirst()
+                    .orElseThrow();
             IntFunction<String> write = i -> "HSET " + hash + " field:" + i + " value-of-field-" + i;
             Strings.send(stage.site.servers.get(0), fields, i -> Talk.request(Talk.words(write.apply(i))));
             Probe staying = stage.probe(0, FEW.writes(moves.negate()), 1);
             Probe moving = stage.probe(0, FEW.writes(moves), 1);
-            Probe big = stage.probe(0, IntStream.range(0, 10_000).mapToObj(write).toList(), 1);
+            Probe big =
+                    stage.probe(0, IntStream.range(0, 10_000).mapToObj(write).toList(), 1);
             warmUp();
             for (int i = 0; i <= ROUNDS; i++) {
                 Probe.Span move = stage.move().own();
-                row(stage.direction(), move.seconds(), staying.longestMillis(move), moving.longestMillis(move), big.longestMillis(move),
+                row(
+                        stage.direction(),
+                        move.seconds(),
+                        staying.longestMillis(move),
+                        moving.longestMillis(move),
+                        big.longestMillis(move),
                         staying.errors() + moving.errors() + big.errors());
             }
             try (Talk talk = new Talk(stage.ports.get(0))) {
@@ -236,7 +281,8 @@ class MoveMeasures {
     }
 
     private static void head(String title, String text, String columns) {
-        System.out.println("\n## " + title + "\n\n" + text + "\n\n| " + columns + " |\n|" + columns.replaceAll("[^|]+", "---") + "|");
+        System.out.println("\n## " + title + "\n\n" + text + "\n\n| " + columns + " |\n|"
+                + columns.replaceAll("[^|]+", "---") + "|");
     }
 
     private static void row(Object... cells) {
@@ -244,6 +290,7 @@ class MoveMeasures {
     }
 
     private static String cell(Object value) {
-        return String.format(Locale.ROOT, value instanceof Double ? "%,.2f" : value instanceof Number ? "%,d" : "%s", value);
+        return String.format(
+                Locale.ROOT, value instanceof Double ? "%,.2f" : value instanceof Number ? "%,d" : "%s", value);
     }
 }

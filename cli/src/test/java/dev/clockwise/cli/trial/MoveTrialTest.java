@@ -45,16 +45,20 @@ import org.junit.jupiter.api.condition.OS;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MoveTrialTest {
 
-    private static final boolean WHOLE = System.getProperty("clockwise.trial", "").equals("whole");
+    private static final boolean WHOLE =
+            System.getProperty("clockwise.trial", "").equals("whole");
     private static final int KEYS = Integer.getInteger("clockwise.trial.keys", WHOLE ? 15_000 : 10_000);
     private static final int COMMANDS_A_SECOND = WHOLE ? 10_000 : 2000;
 
     /** A collection of so many items does not fit into a hold, so it is paused. */
     private static final int BIG = 4000;
 
-    private static final Pattern CASES = Pattern.compile(System.getProperty("clockwise.trial.cases", WHOLE ? ""
-            : "no mishap|routers KILLED.* HOLD|routers STOPPED.* LAST_COPY|mover KILLED at SWITCH|mover CUT_OFF at COPY"
-                    + "|mover STOPPED at LAST_COPY|leader KILLED at SWITCH"));
+    private static final Pattern CASES = Pattern.compile(System.getProperty(
+            "clockwise.trial.cases",
+            WHOLE
+                    ? ""
+                    : "no mishap|routers KILLED.* HOLD|routers STOPPED.* LAST_COPY|mover KILLED at SWITCH|mover CUT_OFF at COPY"
+                            + "|mover STOPPED at LAST_COPY|leader KILLED at SWITCH"));
 
     /** These servers write no files, and nobody cancels. */
     private static final Set<Step> STEPS = EnumSet.complementOf(EnumSet.of(Step.PERSIST, Step.CANCEL));
@@ -91,12 +95,19 @@ class MoveTrialTest {
         site.publish(keepers.source(), network.toServers(site.startServers()));
         for (String name : List.of("router-1", "router-2", "router-3", "witness")) {
             String settings = WHOLE ? "" : ", timeouts: { connect: 60s, reply: 60s }";
-            Site.Router router = site.startRouter(name, FreePorts.take(1).get(0), keepers.sourceFor(name, network), settings);
+            Site.Router router =
+                    site.startRouter(name, FreePorts.take(1).get(0), keepers.sourceFor(name, network), settings);
             router.program().awaitLine("serving");
             routers.add(router);
         }
         for (String name : List.of("mover-1", "mover-2")) {
-            movers.add(site.start(name, Program.with(Program.java(SteppedMover.class), name, keepers.sourceFor(name, network), site.addressOfJoiner())));
+            movers.add(site.start(
+                    name,
+                    Program.with(
+                            Program.java(SteppedMover.class),
+                            name,
+                            keepers.sourceFor(name, network),
+                            site.addressOfJoiner())));
         }
         model.addBigKeys(BIG, site.movingKeys());
         fill(name -> true);
@@ -135,7 +146,8 @@ class MoveTrialTest {
         }
         cases.keySet().removeIf(CASES.asPredicate().negate());
         cases.put("all keys at the end", this::checkServers);
-        return cases.entrySet().stream().map(each -> DynamicTest.dynamicTest(each.getKey(), () -> run(each.getKey(), each.getValue())));
+        return cases.entrySet().stream()
+                .map(each -> DynamicTest.dynamicTest(each.getKey(), () -> run(each.getKey(), each.getValue())));
     }
 
     private void fullSize() throws Exception {
@@ -270,7 +282,8 @@ class MoveTrialTest {
 
     private void startTraffic(int count) {
         inDoubtBefore = model.bigKeysInDoubt();
-        routers.subList(0, count).forEach(router -> traffic.add(new Traffic(model, router.port(), COMMANDS_A_SECOND / count)));
+        routers.subList(0, count)
+                .forEach(router -> traffic.add(new Traffic(model, router.port(), COMMANDS_A_SECOND / count)));
         Traffic.awaitService(traffic);
     }
 
@@ -278,14 +291,19 @@ class MoveTrialTest {
         Traffic.awaitService(traffic);
         traffic.forEach(Traffic::close);
         assertThat(traffic).flatMap(Traffic::wrongs).isEmpty();
-        assertThat(site.keysAt(4)).as("keys at the fifth server").isBetween(size == 5 ? model.size() / 10 : 0, size == 5 ? model.size() / 2 : 0);
+        assertThat(site.keysAt(4))
+                .as("keys at the fifth server")
+                .isBetween(size == 5 ? model.size() / 10 : 0, size == 5 ? model.size() / 2 : 0);
         settleBigKeys();
     }
 
     /** A whole move has shut out all earlier writes on them. Without this, clients would soon write no big key. */
     private void settleBigKeys() throws IOException {
         for (Key key : inDoubtBefore) {
-            int owner = IntStream.range(0, size).filter(server -> site.keysOf(server, size).test(key.name)).findFirst().orElseThrow();
+            int owner = IntStream.range(0, size)
+                    .filter(server -> site.keysOf(server, size).test(key.name))
+                    .findFirst()
+                    .orElseThrow();
             try (Talk talk = site.servers.get(owner).connect()) {
                 key.settle(talk);
             }
@@ -294,7 +312,9 @@ class MoveTrialTest {
 
     private void checkServers() throws IOException {
         for (int server = 0; server < site.servers.size(); server++) {
-            assertThat(model.differences(site.servers.get(server), site.keysOf(server, size)).stream().limit(20)).isEmpty();
+            assertThat(model.differences(site.servers.get(server), site.keysOf(server, size)).stream()
+                            .limit(20))
+                    .isEmpty();
         }
         outcomes.add("keys in doubt after mishaps: " + model.keysInDoubt());
     }
@@ -309,10 +329,15 @@ class MoveTrialTest {
             work.run();
         } catch (Exception | AssertionError e) {
             spoiled = true;
-            List<String> errors = traffic.stream().flatMap(each -> each.errors().stream().reduce((first, last) -> last).stream()).toList();
+            List<String> errors = traffic.stream()
+                    .flatMap(each -> each.errors().stream().reduce((first, last) -> last).stream())
+                    .toList();
             throw new AssertionError(name + ": " + e + "\nthe last errors: " + errors + "\n" + site, e);
         }
-        System.out.printf(Locale.ROOT, "| %s | %.1f s | %,d commands a second | errors by router: %s | %s |%n", name,
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %.1f s | %,d commands a second | errors by router: %s | %s |%n",
+                name,
                 (System.nanoTime() - begin) / 1e9,
                 traffic.stream().mapToLong(Traffic::commandsASecond).sum(),
                 traffic.stream().map(each -> each.errors().size()).toList(),

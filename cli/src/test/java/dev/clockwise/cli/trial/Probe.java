@@ -58,7 +58,8 @@ final class Probe implements AutoCloseable {
     }
 
     private void run() {
-        try (InputStream in = socket.getInputStream(); OutputStream out = socket.getOutputStream()) {
+        try (InputStream in = socket.getInputStream();
+                OutputStream out = socket.getOutputStream()) {
             long due = System.nanoTime();
             for (int turn = 0; turn < MOST_TURNS; turn = turns.incrementAndGet()) {
                 LockSupport.parkNanos(due - System.nanoTime());
@@ -107,7 +108,10 @@ final class Probe implements AutoCloseable {
     }
 
     double percentileMillis(Span span, int percent) {
-        long[] all = waits(span).flatMap(wait -> LongStream.iterate(wait, left -> left > 0, left -> left - PERIOD_NANOS)).sorted().toArray();
+        long[] all = waits(span)
+                .flatMap(wait -> LongStream.iterate(wait, left -> left > 0, left -> left - PERIOD_NANOS))
+                .sorted()
+                .toArray();
         return all[all.length * percent / 100] / 1e6;
     }
 

@@ -47,8 +47,13 @@ final class Program implements AutoCloseable {
     static List<String> java(Class<?> main, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms64m", "-Xmx512m",
-                "-cp", System.getProperty("java.class.path")));
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-Xms64m",
+                "-Xmx512m",
+                "-cp",
+                System.getProperty("java.class.path")));
         command.addAll(List.of(options));
         command.add(main.getName());
         return command;
@@ -59,7 +64,11 @@ final class Program implements AutoCloseable {
     }
 
     static void until(String what, Callable<Boolean> condition) {
-        await(what).atMost(PATIENCE).pollInSameThread().pollInterval(Duration.ofMillis(10)).until(condition);
+        await(what)
+                .atMost(PATIENCE)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .until(condition);
     }
 
     private Process start() throws IOException {
@@ -132,7 +141,11 @@ final class Program implements AutoCloseable {
     }
 
     void signal(String signal) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor()).as("%s to %s", signal, this).isZero();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .as("%s to %s", signal, this)
+                .isZero();
     }
 
     void kill() {
@@ -142,7 +155,9 @@ final class Program implements AutoCloseable {
     /** Its name and its last lines. */
     @Override
     public String toString() {
-        return log.stream().skip(Math.max(0, log.size() - 15)).collect(Collectors.joining("\n  ", name + ":\n  ", "\n"));
+        return log.stream()
+                .skip(Math.max(0, log.size() - 15))
+                .collect(Collectors.joining("\n  ", name + ":\n  ", "\n"));
     }
 
     @Override

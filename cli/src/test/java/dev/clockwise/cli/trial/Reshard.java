@@ -28,9 +28,19 @@ final class Reshard {
                 strings.fill(site.servers.get(server), name -> slot(name) / SHARE == owner);
             }
             List<String> command = List.of(
-                    Peer.named("redis-cli").require().toString(), "--cluster", "reshard", "127.0.0.1:" + ports.get(0),
-                    "--cluster-from", "all", "--cluster-to", Replies.flat(ask(ports.get(4), "CLUSTER MYID")).get(0),
-                    "--cluster-slots", "" + SLOTS / 5, "--cluster-pipeline", "" + pipeline, "--cluster-yes");
+                    Peer.named("redis-cli").require().toString(),
+                    "--cluster",
+                    "reshard",
+                    "127.0.0.1:" + ports.get(0),
+                    "--cluster-from",
+                    "all",
+                    "--cluster-to",
+                    Replies.flat(ask(ports.get(4), "CLUSTER MYID")).get(0),
+                    "--cluster-slots",
+                    "" + SLOTS / 5,
+                    "--cluster-pipeline",
+                    "" + pipeline,
+                    "--cluster-yes");
             return Timing.of(site, () -> site.start("reshard", command), Reshard::follow);
         }
     }
@@ -44,7 +54,9 @@ final class Reshard {
 
     private static void form(List<Integer> ports) throws IOException {
         for (int server = 0; server < 4; server++) {
-            String slots = IntStream.range(server * SHARE, (server + 1) * SHARE).mapToObj(slot -> " " + slot).collect(Collectors.joining());
+            String slots = IntStream.range(server * SHARE, (server + 1) * SHARE)
+                    .mapToObj(slot -> " " + slot)
+                    .collect(Collectors.joining());
             ask(ports.get(server), "CLUSTER ADDSLOTS" + slots);
             ask(ports.get(server), "CLUSTER SET-CONFIG-EPOCH " + (server + 1));
         }
@@ -54,13 +66,17 @@ final class Reshard {
             }
         }
         for (int port : ports) {
-            Program.until("the cluster is whole", () -> Replies.flat(ask(port, "CLUSTER INFO")).containsAll(List.of("cluster_state:ok", "cluster_known_nodes:5")));
+            Program.until(
+                    "the cluster is whole",
+                    () -> Replies.flat(ask(port, "CLUSTER INFO"))
+                            .containsAll(List.of("cluster_state:ok", "cluster_known_nodes:5")));
         }
     }
 
     private static int slot(String name) {
         PositionHash hash = PositionHash.REDIS_CLUSTER;
-        return hash.number(hash.position(name.getBytes(UTF_8), 0, name.length())).intValue();
+        return hash.number(hash.position(name.getBytes(UTF_8), 0, name.length()))
+                .intValue();
     }
 
     private static String ask(int port, String line) throws IOException {

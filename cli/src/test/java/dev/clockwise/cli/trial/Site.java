@@ -68,7 +68,8 @@ final class Site implements AutoCloseable {
 
     /** Publishes the first topology, of four nodes. The ports are those of the five servers, or of their proxies. */
     void publish(String source, List<Integer> ports) {
-        ports.forEach(port -> nodes.add(Node.of("node-" + (nodes.size() + 1)).withAddress("redis://127.0.0.1:" + port)));
+        ports.forEach(
+                port -> nodes.add(Node.of("node-" + (nodes.size() + 1)).withAddress("redis://127.0.0.1:" + port)));
         try (Store store = Stores.open(source)) {
             StoreSource.create(store, Revision.of(1, topology(4)), "first", false);
         }
@@ -107,7 +108,8 @@ final class Site implements AutoCloseable {
 
     /** Starts {@code clockwise up}. The settings are fields of its cluster, each behind a comma. */
     Router startRouter(String name, int port, String source, String settings) throws IOException {
-        Path document = Files.writeString(file(name + ".yaml"),
+        Path document = Files.writeString(
+                file(name + ".yaml"),
                 "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: " + name + ", listen: \"127.0.0.1:" + port
                         + "\", topology: \"" + source + "\"" + settings + " }]\n");
         return new Router(start(name, Program.with(clockwise(), "up", "-c", document.toString())), port);
@@ -116,9 +118,11 @@ final class Site implements AutoCloseable {
     /** Starts {@code clockwise move} to four or five nodes. */
     Program startMove(String source, int size) throws IOException {
         List<String> move = Program.with(clockwise(), "move", "-t", source, "--yes", "--json");
-        return start("move", size == 5
-                ? Program.with(move, "--add", JOINER, "--address", JOINER + "=" + addressOfJoiner())
-                : Program.with(move, "--remove", JOINER));
+        return start(
+                "move",
+                size == 5
+                        ? Program.with(move, "--add", JOINER, "--address", JOINER + "=" + addressOfJoiner())
+                        : Program.with(move, "--remove", JOINER));
     }
 
     /** The benchmark names the launcher, so that it measures what users run. */

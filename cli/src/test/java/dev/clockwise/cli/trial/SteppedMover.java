@@ -33,11 +33,14 @@ final class SteppedMover implements Progress {
 
     /** The arguments are its name, the source, and the address of the fifth node. */
     public static void main(String[] arguments) {
-        new SteppedMover().serve(arguments[0], arguments[1], Node.of(Site.JOINER).withAddress(arguments[2]));
+        new SteppedMover()
+                .serve(arguments[0], arguments[1], Node.of(Site.JOINER).withAddress(arguments[2]));
     }
 
     private void serve(String name, String sourceName, Node joiner) {
-        TopologySource source = await().atMost(Program.PATIENCE).ignoreExceptions().until(() -> TopologySource.open(sourceName), opened -> true);
+        TopologySource source = await().atMost(Program.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> TopologySource.open(sourceName), opened -> true);
         Topology first = source.current().topology();
         Topology four = first.nodes().size() == 4 ? first : first.minus(Site.JOINER);
         Topology five = four.plus(joiner);
@@ -48,8 +51,8 @@ final class SteppedMover implements Progress {
             try (Mover mover = Mover.open(source, options)) {
                 Outcome outcome = order[0].equals("5") ? mover.move(four, five) : mover.move(five, four);
                 boolean done = outcome.end() == Outcome.End.MOVED && outcome.problem() == null;
-                System.out.println((done ? "done " : "undone ") + outcome.end() + ", " + outcome.keys() + " keys, attempts: "
-                        + outcome.attempts() + (done ? "" : ", " + outcome.problem()));
+                System.out.println((done ? "done " : "undone ") + outcome.end() + ", " + outcome.keys()
+                        + " keys, attempts: " + outcome.attempts() + (done ? "" : ", " + outcome.problem()));
             } catch (RuntimeException e) {
                 System.out.println("undone " + e);
             }
@@ -58,7 +61,9 @@ final class SteppedMover implements Progress {
 
     /** The {@link Network} finds its connections by this name. */
     private static NodeOptions named(NodeOptions nodes, String name) {
-        return NodeOptions.of(nodes.name() + ":" + name).withConnectTimeout(nodes.connectTimeout()).withReplyTimeout(nodes.replyTimeout());
+        return NodeOptions.of(nodes.name() + ":" + name)
+                .withConnectTimeout(nodes.connectTimeout())
+                .withReplyTimeout(nodes.replyTimeout());
     }
 
     @Override

@@ -29,7 +29,10 @@ record Strings(int count, int bytes) {
 
     /** Commands that overwrite some of them. */
     List<String> writes(Predicate<String> which) {
-        return names().filter(which).limit(100_000).map(name -> "SET " + name + " " + "v".repeat(bytes)).toList();
+        return names().filter(which)
+                .limit(100_000)
+                .map(name -> "SET " + name + " " + "v".repeat(bytes))
+                .toList();
     }
 
     void fill(RedisServer server, Predicate<String> owns) throws IOException {

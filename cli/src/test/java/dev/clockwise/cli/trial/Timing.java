@@ -42,7 +42,14 @@ record Timing(long keys, Probe.Span whole, Probe.Span own, double serverSeconds)
     }
 
     private static double serverSeconds(Site site) {
-        return site.servers.stream().mapToLong(server -> server.process().info().totalCpuDuration().orElse(Duration.ZERO).toMillis()).sum() / 1e3;
+        return site.servers.stream()
+                        .mapToLong(server -> server.process()
+                                .info()
+                                .totalCpuDuration()
+                                .orElse(Duration.ZERO)
+                                .toMillis())
+                        .sum()
+                / 1e3;
     }
 
     double wholeRate() {

@@ -68,8 +68,11 @@ final class Traffic implements AutoCloseable {
     static void awaitService(List<Traffic> all) {
         Map<Client, Long> aims = new HashMap<>();
         all.forEach(traffic -> traffic.clients.forEach(client -> aims.put(client, client.goodTurns.get() + 3)));
-        Program.until("all clients are served", () -> all.stream().anyMatch(traffic -> !traffic.wrongs.isEmpty())
-                || aims.entrySet().stream().allMatch(aim -> aim.getKey().goodTurns.get() >= aim.getValue()));
+        Program.until(
+                "all clients are served",
+                () -> all.stream().anyMatch(traffic -> !traffic.wrongs.isEmpty())
+                        || aims.entrySet().stream()
+                                .allMatch(aim -> aim.getKey().goodTurns.get() >= aim.getValue()));
     }
 
     private abstract class Client extends Thread {
@@ -115,10 +118,14 @@ final class Traffic implements AutoCloseable {
         }
 
         private int turn(Talk talk) throws IOException {
-            List<Key> keys = Stream.generate(() -> model.take(random)).limit(KEYS_A_PIPELINE).toList();
+            List<Key> keys = Stream.generate(() -> model.take(random))
+                    .limit(KEYS_A_PIPELINE)
+                    .toList();
             Deque<Sent> open = new ArrayDeque<>();
             keys.forEach(key -> model.actions(key, random).forEach(action -> open.add(new Sent(key, action))));
-            List<String> lines = open.stream().flatMap(sent -> sent.action().lines().stream()).toList();
+            List<String> lines = open.stream()
+                    .flatMap(sent -> sent.action().lines().stream())
+                    .toList();
             try {
                 Replies.request(talk, lines);
                 boolean good = true;
@@ -129,7 +136,8 @@ final class Traffic implements AutoCloseable {
                 commands.addAndGet(lines.size());
                 return lines.size();
             } finally {
-                open.forEach(sent -> sent.key().judge(sent.action(), Key.UNKNOWN).ifPresent(wrongs::add));
+                open.forEach(
+                        sent -> sent.key().judge(sent.action(), Key.UNKNOWN).ifPresent(wrongs::add));
                 keys.forEach(Key::giveBack);
             }
         }

@@ -87,7 +87,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             Topology wanted = before.topology().plus(Node.of("new").withAddress("embedded"));
             ProcessHandle declined;
             try (ServerOrder order = new ServerOrder()) {
-                String pid = ask(order.fill(name, wanted), "new", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
+                String pid = ask(order.fill(name, wanted), "new", "INFO server")
+                        .replaceFirst("(?s).*process_id:(\\d+).*", "$1");
                 declined = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
             }
             declined.onExit().get();
@@ -95,7 +96,9 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
             String address = source.reserve();
             Revision copying = before.thenCopying(wanted.with(Node.of("new").withAddress(address)));
-            source.propose(before.version(), copying, "test").toCompletableFuture().get();
+            source.propose(before.version(), copying, "test")
+                    .toCompletableFuture()
+                    .get();
             source.release(address);
             assertThat(ask(copying.next().orElseThrow(), "new", "PING")).isEqualTo("+PONG");
         }

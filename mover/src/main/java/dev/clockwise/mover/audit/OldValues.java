@@ -126,7 +126,8 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
         /** Another router may have made the change first. Then its clients have written here with good right. */
         private boolean isServedAlready(Visit visit) {
             String role = Nameplate.role(after.topology(), visit.node());
-            return Nameplate.in(visit.clients()).stream().anyMatch(plate -> plate.serves().equals(role));
+            return Nameplate.in(visit.clients()).stream()
+                    .anyMatch(plate -> plate.serves().equals(role));
         }
     }
 }

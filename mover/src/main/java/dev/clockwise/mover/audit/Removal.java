@@ -117,8 +117,8 @@ public final class Removal {
     private List<Nameplate> check(Server server) {
         long fence = server.visit.fence();
         if (fence > revision.version()) {
-            throw new Stop(name(server) + " is fenced at version " + fence
-                    + ", and the topology has version " + revision.version() + ": name the newest one");
+            throw new Stop(name(server) + " is fenced at version " + fence + ", and the topology has version "
+                    + revision.version() + ": name the newest one");
         }
         List<Nameplate> plates = Nameplate.in(server.visit.clients());
         if (plates.isEmpty() && server.isActive() && !trusted) {

@@ -34,13 +34,15 @@ public record BigKey(byte[] key, String type, long elements, long bytes) {
         List<BigKey> big = new ArrayList<>();
         Server server = new Server(line, new Halt());
         int micros = Budget.micros(Throttle.DEFAULT);
-        return repeatWhile(() -> !rest.isEmpty(), () -> Reading.sizes(server, Reading.first(rest, Reading.keysIn(micros)), micros)
-                        .thenAccept(readings -> readings.forEach(reading -> {
-                            rest.remove();
-                            if (reading.big() != null) {
-                                big.add(reading.big());
-                            }
-                        })))
+        return repeatWhile(
+                        () -> !rest.isEmpty(),
+                        () -> Reading.sizes(server, Reading.first(rest, Reading.keysIn(micros)), micros)
+                                .thenAccept(readings -> readings.forEach(reading -> {
+                                    rest.remove();
+                                    if (reading.big() != null) {
+                                        big.add(reading.big());
+                                    }
+                                })))
                 .thenApply(over -> big);
     }
 

@@ -82,10 +82,12 @@ final class BigKeys {
     }
 
     private CompletableFuture<Void> copyStale(int mostTries) {
-        return oneByOne(stale, key -> source.shortenList().thenCompose(shortened -> {
-            Known big = known.get(key);
-            return big == null || big.tries >= mostTries ? done() : copy(key, big);
-        }));
+        return oneByOne(
+                stale,
+                key -> source.shortenList().thenCompose(shortened -> {
+                    Known big = known.get(key);
+                    return big == null || big.tries >= mostTries ? done() : copy(key, big);
+                }));
     }
 
     private CompletableFuture<Void> copy(Key key, Known big) {
@@ -98,9 +100,12 @@ final class BigKeys {
             }
             source.changes().note(reading);
             Target target = source.target(key);
-            Pieces pieces = Pieces.of(source.server(), reading.big(), source.clock(target).ahead());
-            return target.server().ask("UNLINK", key)
-                    .thenCompose(empty -> repeatWhile(() -> pieces.hasMore() && !hasChanged(key), () -> copyPiece(pieces, target)))
+            Pieces pieces = Pieces.of(
+                    source.server(), reading.big(), source.clock(target).ahead());
+            return target.server()
+                    .ask("UNLINK", key)
+                    .thenCompose(empty ->
+                            repeatWhile(() -> pieces.hasMore() && !hasChanged(key), () -> copyPiece(pieces, target)))
                     .thenCompose(over -> complete(reading, pieces, target))
                     .thenRun(() -> big.groups = pieces.groupsDigest());
         });
@@ -120,21 +125,30 @@ final class BigKeys {
     /** Checks the length. The expiry is set last: a half copy must not expire and then grow again. */
     private CompletableFuture<Void> complete(Reading original, Pieces pieces, Target target) {
         Key key = original.key();
-        return source.changes().ping().thenCombine(Reading.size(target.server(), key), (pong, copy) -> copy).thenCompose(copy -> {
-            if (pieces.isTorn() || hasChanged(key)) {
-                source.changes().add(key);
-                return done();
-            }
-            if (copy.length() != original.length()) {
-                // Fields may have expired, or the copy was evicted. It stays stale.
-                source.changes().add(key);
-                return target.check();
-            }
-            stale.remove(key);
-            return original.expiry() < 0
-                    ? done()
-                    : target.server().ask("PEXPIREAT", key, original.expiry() + source.clock(target).ahead()).thenRun(() -> {});
-        });
+        return source.changes()
+                .ping()
+                .thenCombine(Reading.size(target.server(), key), (pong, copy) -> copy)
+                .thenCompose(copy -> {
+                    if (pieces.isTorn() || hasChanged(key)) {
+                        source.changes().add(key);
+                        return done();
+                    }
+                    if (copy.length() != original.length()) {
+                        // Fields may have expired, or the copy was evicted. It stays stale.
+                        source.changes().add(key);
+                        return target.check();
+                    }
+                    stale.remove(key);
+                    return original.expiry() < 0
+                            ? done()
+                            : target.server()
+                                    .ask(
+                                            "PEXPIREAT",
+                                            key,
+                                            original.expiry()
+                                                    + source.clock(target).ahead())
+                                    .thenRun(() -> {});
+                });
     }
 
     /** A stream's groups may have changed. A small stream is just copied again. For a big one that is looked up. */
@@ -145,10 +159,11 @@ final class BigKeys {
             return done();
         }
         Pieces groups = StreamPieces.groupsOnly(source.server(), big.size);
-        return repeatWhile(groups::hasMore, () -> source.spend(budget, groups::next)).thenRun(() -> {
-            if (groups.isTorn() || groups.groupsDigest() != big.groups) {
-                source.changes().add(key);
-            }
-        });
+        return repeatWhile(groups::hasMore, () -> source.spend(budget, groups::next))
+                .thenRun(() -> {
+                    if (groups.isTorn() || groups.groupsDigest() != big.groups) {
+                        source.changes().add(key);
+                    }
+                });
     }
 }

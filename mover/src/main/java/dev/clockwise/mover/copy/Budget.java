@@ -46,7 +46,8 @@ final class Budget {
         if (batches % MEASURE_EACH != 0) {
             return batch.apply(size());
         }
-        CompletableFuture<Void> ready = batches % ALONE_EACH == MEASURE_EACH ? ping().thenAccept(this::tookAlone) : done();
+        CompletableFuture<Void> ready =
+                batches % ALONE_EACH == MEASURE_EACH ? ping().thenAccept(this::tookAlone) : done();
         return ready.thenCompose(now -> batch.apply(size()).thenCombine(ping(), (result, nanos) -> {
             tookBehindBatch(nanos);
             return result;

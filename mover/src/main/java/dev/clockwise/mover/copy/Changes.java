@@ -27,8 +27,13 @@ import java.util.function.Predicate;
  */
 final class Changes {
     private static final List<String> ON_ANY_STREAM = List.of("cmdstat_xgroup", "cmdstat_xsetid");
-    private static final List<String> ON_GROUPS =
-            List.of("cmdstat_xreadgroup", "cmdstat_xack", "cmdstat_xnack", "cmdstat_xclaim", "cmdstat_xautoclaim", "cmdstat_xdelex");
+    private static final List<String> ON_GROUPS = List.of(
+            "cmdstat_xreadgroup",
+            "cmdstat_xack",
+            "cmdstat_xnack",
+            "cmdstat_xclaim",
+            "cmdstat_xautoclaim",
+            "cmdstat_xdelex");
 
     private final Server tracking;
     private final Predicate<byte[]> moves;
@@ -60,7 +65,8 @@ final class Changes {
                 halt.because(Stop.doubt("node " + node.quotedId() + " was flushed"));
             }
         };
-        Runnable lost = () -> halt.because(Stop.doubt("the tracking connection to node " + node.quotedId() + " was lost"));
+        Runnable lost =
+                () -> halt.because(Stop.doubt("the tracking connection to node " + node.quotedId() + " was lost"));
         return new Server(nodes.tracking(node, pushes, lost), halt);
     }
 
@@ -84,8 +90,10 @@ final class Changes {
     private void charge(Key key) {
         memory += key.memory();
         if (memory > mostMemory) {
-            tracking.halt().because(new Stop("the names of changed keys and streams at " + tracking + " need more than "
-                    + mostMemory + " bytes: give the mover more memory (-Xmx), or move when clients write less"));
+            tracking.halt()
+                    .because(new Stop(
+                            "the names of changed keys and streams at " + tracking + " need more than " + mostMemory
+                                    + " bytes: give the mover more memory (-Xmx), or move when clients write less"));
         }
     }
 
@@ -134,7 +142,10 @@ final class Changes {
             if (!all && onGroups.equals(counted(ON_GROUPS))) {
                 return List.of();
             }
-            return streams.entrySet().stream().filter(stream -> all || stream.getValue()).map(Map.Entry::getKey).toList();
+            return streams.entrySet().stream()
+                    .filter(stream -> all || stream.getValue())
+                    .map(Map.Entry::getKey)
+                    .toList();
         });
     }
 

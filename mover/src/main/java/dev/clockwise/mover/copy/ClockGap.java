@@ -9,13 +9,16 @@ record ClockGap(long least, long most) {
 
     /** Measures twice, because one answer may be late. */
     static CompletableFuture<ClockGap> between(Server source, Server target) {
-        return once(source, target).thenCompose(first -> once(source, target)
-                .thenApply(second -> first.tolerance() < second.tolerance() ? first : second));
+        return once(source, target)
+                .thenCompose(first -> once(source, target)
+                        .thenApply(second -> first.tolerance() < second.tolerance() ? first : second));
     }
 
     private static CompletableFuture<ClockGap> once(Server source, Server target) {
-        return source.time().thenCompose(before -> target.time()
-                .thenCompose(there -> source.time().thenApply(after -> new ClockGap(there - after, there - before))));
+        return source.time()
+                .thenCompose(before -> target.time()
+                        .thenCompose(there ->
+                                source.time().thenApply(after -> new ClockGap(there - after, there - before))));
     }
 
     /** What is added to an expiry. It is 0 if the clocks may be equal, so that expiries stay exact. */

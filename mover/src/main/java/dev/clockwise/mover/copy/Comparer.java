@@ -41,11 +41,15 @@ final class Comparer {
         Map<Target, Deque<Key>> byTarget = new LinkedHashMap<>();
         for (Key key : keys) {
             if (!source.awaitsCopy(key)) {
-                byTarget.computeIfAbsent(source.target(key), first -> new ArrayDeque<>()).add(key);
+                byTarget.computeIfAbsent(source.target(key), first -> new ArrayDeque<>())
+                        .add(key);
             }
         }
-        return oneByOne(byTarget.entrySet(), each -> repeatWhile(() -> !each.getValue().isEmpty(), () -> batch(each.getKey(), each.getValue()))
-                        .thenCompose(over -> judge(each.getKey())))
+        return oneByOne(
+                        byTarget.entrySet(),
+                        each -> repeatWhile(
+                                        () -> !each.getValue().isEmpty(), () -> batch(each.getKey(), each.getValue()))
+                                .thenCompose(over -> judge(each.getKey())))
                 .thenApply(over -> compared);
     }
 
@@ -72,14 +76,18 @@ final class Comparer {
         long there = copy.expiry() < 0 ? Long.MAX_VALUE : copy.expiry() - clock.ahead();
         long expiry = original.isAbsent() ? there : here;
         if (!original.type().equals(copy.type())) {
-            String what = copy.isAbsent() ? "is missing" : original.isAbsent() ? "should not exist" : "has another type";
+            String what =
+                    copy.isAbsent() ? "is missing" : original.isAbsent() ? "should not exist" : "has another type";
             suspects.add(new Suspect(key, what, expiry, copy.isAbsent()));
         } else if (Math.abs(here - there) > clock.tolerance()) {
             suspects.add(new Suspect(key, "has another expiry", Long.MAX_VALUE, false));
         } else if (original.big() != null || copy.big() != null || !Arrays.equals(original.value(), copy.value())) {
             // Equal collections can have different dumps.
-            return Reading.size(source.server(), key).thenCompose(now ->
-                    now.big() != null && Pieces.canRead(now.big().type()) ? digests(target, now.big(), expiry) : done());
+            return Reading.size(source.server(), key)
+                    .thenCompose(
+                            now -> now.big() != null && Pieces.canRead(now.big().type())
+                                    ? digests(target, now.big(), expiry)
+                                    : done());
         }
         return done();
     }
@@ -88,8 +96,10 @@ final class Comparer {
         Key key = new Key(size.key());
         Pieces original = Pieces.of(source.server(), size, 0);
         Pieces copy = Pieces.of(target.server(), size, 0);
-        return sideBySide(List.of(original, copy), pieces ->
-                        repeatWhile(() -> pieces.hasMore() && !source.awaitsCopy(key), () -> pieces.next(budget.size())))
+        return sideBySide(
+                        List.of(original, copy),
+                        pieces -> repeatWhile(
+                                () -> pieces.hasMore() && !source.awaitsCopy(key), () -> pieces.next(budget.size())))
                 .thenCompose(over -> {
                     if (original.isTorn() || copy.isTorn()) {
                         source.changes().add(key);
@@ -99,7 +109,8 @@ final class Comparer {
                     }
                     long first = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
                     return Reading.size(target.server(), key)
-                            .thenAccept(now -> suspects.add(new Suspect(key, "has another value", first, now.isAbsent())));
+                            .thenAccept(
+                                    now -> suspects.add(new Suspect(key, "has another value", first, now.isAbsent())));
                 });
     }
 
@@ -116,7 +127,8 @@ final class Comparer {
                             || (suspect.missing() && target.evicted() > 0));
                     if (!suspects.isEmpty()) {
                         Suspect first = suspects.get(0);
-                        throw new Stop("the copy differs from " + source.server() + ": the key \"" + first.key() + "\" " + first.what()
+                        throw new Stop("the copy differs from " + source.server() + ": the key \"" + first.key() + "\" "
+                                + first.what()
                                 + " at " + target.server() + " (differences: " + suspects.size()
                                 + "); check that no client writes there without a router");
                     }

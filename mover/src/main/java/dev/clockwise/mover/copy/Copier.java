@@ -82,7 +82,8 @@ public final class Copier implements AutoCloseable {
         this.throttle = throttle;
         this.pace = new Pace(nodes, throttle);
         long perList = memory / 2 / Math.max(1, sources.size());
-        Source.Shared shared = new Source.Shared(nodes, moving, this.targets, throttle, pace, halt, perList, this::progressed);
+        Source.Shared shared =
+                new Source.Shared(nodes, moving, this.targets, throttle, pace, halt, perList, this::progressed);
         targets.forEach(node -> this.targets.put(MovingKeys.server(node), new Target(nodes, node, halt)));
         sources.forEach(node -> this.sources.put(MovingKeys.server(node), new Source(shared, node)));
     }
@@ -99,7 +100,8 @@ public final class Copier implements AutoCloseable {
                     told = begun;
                     return keepingListsShort(Source::copyAll);
                 })
-                .thenCompose(small -> keepingListsShort(source -> source.bigKeys().copyCalm()))
+                .thenCompose(
+                        small -> keepingListsShort(source -> source.bigKeys().copyCalm()))
                 .thenRun(pace::lift)
                 .thenCompose(big -> checkTargets()));
     }
@@ -169,9 +171,10 @@ public final class Copier implements AutoCloseable {
                 .thenCompose(complete -> source.copyChanged())
                 .thenCompose(small -> source.bigKeys().copyAll())
                 .thenCompose(big -> source.completeList())
-                .thenCompose(complete -> tries == 1 || nanosFor(source.bigKeys().waiting()) <= BIG_IN_HOLD_NANOS / sources.size()
-                        ? done()
-                        : nodes.pause(MOMENT_NANOS).thenCompose(later -> copyBigAt(source, tries - 1)));
+                .thenCompose(complete ->
+                        tries == 1 || nanosFor(source.bigKeys().waiting()) <= BIG_IN_HOLD_NANOS / sources.size()
+                                ? done()
+                                : nodes.pause(MOMENT_NANOS).thenCompose(later -> copyBigAt(source, tries - 1)));
     }
 
     /** Compares while the sources serve: the names of all keys, and the values of a sample. It fails at a difference. */
@@ -179,25 +182,31 @@ public final class Copier implements AutoCloseable {
         AtomicLong counted = new AtomicLong();
         AtomicLong sampled = new AtomicLong();
         List<Key> unexpected = new ArrayList<>();
-        return step(() -> sideBySide(targets.entrySet(), target -> count(target.getKey(), target.getValue(), counted, unexpected))
-                .thenCompose(over -> atSources(source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)))
+        return step(() -> sideBySide(
+                        targets.entrySet(), target -> count(target.getKey(), target.getValue(), counted, unexpected))
+                .thenCompose(over ->
+                        atSources(source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)))
                 .thenApply(same -> new Comparison(keys(), counted.get(), sampled.get())));
     }
 
     /** Ticks the keys at a target off in the ledgers. So the sources need no second scan. */
     private CompletableFuture<Void> count(String place, Target target, AtomicLong counted, List<Key> unexpected) {
         Scan scan = new Scan(nodes, target.server(), throttle);
-        return repeatWhile(scan::hasMore, () -> scan.next(name -> {
-            String from = moving.fromServer(name);
-            Source source = sources.get(from);
-            if (source != null && !from.equals(place) && moving.toServer(name).equals(place)) {
-                counted.incrementAndGet();
-                Key key = new Key(name);
-                if (!source.ledger().meet(key) && unexpected.size() < MOST_UNEXPECTED) {
-                    unexpected.add(key);
-                }
-            }
-        }));
+        return repeatWhile(
+                scan::hasMore,
+                () -> scan.next(name -> {
+                    String from = moving.fromServer(name);
+                    Source source = sources.get(from);
+                    if (source != null
+                            && !from.equals(place)
+                            && moving.toServer(name).equals(place)) {
+                        counted.incrementAndGet();
+                        Key key = new Key(name);
+                        if (!source.ledger().meet(key) && unexpected.size() < MOST_UNEXPECTED) {
+                            unexpected.add(key);
+                        }
+                    }
+                }));
     }
 
     private CompletableFuture<Long> compareAt(Source source, List<Key> unexpected) {
@@ -225,7 +234,9 @@ public final class Copier implements AutoCloseable {
             hurry(HURRY_MICROS);
             sources.values().forEach(Source::sampleAnew);
             return atSources(source -> source.completeList().thenCompose(complete -> source.copyChanged()))
-                    .thenCompose(small -> nanosFor(bigWaiting()) > 2 * BIG_IN_HOLD_NANOS ? completedFuture(false) : finishBigAndCompare());
+                    .thenCompose(small -> nanosFor(bigWaiting()) > 2 * BIG_IN_HOLD_NANOS
+                            ? completedFuture(false)
+                            : finishBigAndCompare());
         });
     }
 
@@ -254,7 +265,8 @@ public final class Copier implements AutoCloseable {
      * fit into memory, or if the node is no source.
      */
     public Optional<List<byte[]>> keysAt(Node source) {
-        return Optional.ofNullable(sources.get(MovingKeys.server(source))).flatMap(found -> found.ledger().all());
+        return Optional.ofNullable(sources.get(MovingKeys.server(source)))
+                .flatMap(found -> found.ledger().all());
     }
 
     private <T> CompletableFuture<T> step(Supplier<CompletableFuture<T>> work) {
@@ -266,7 +278,8 @@ public final class Copier implements AutoCloseable {
             hurry(0);
             List<BigKey> big = bigWaiting();
             restless = nanosFor(big) > BIG_IN_HOLD_NANOS ? big : List.of();
-            lastCopyTime = Duration.ofNanos((waiting() + doubtedStreams) * nanosPerKey + Math.min(BIG_IN_HOLD_NANOS, nanosFor(big)));
+            lastCopyTime = Duration.ofNanos(
+                    (waiting() + doubtedStreams) * nanosPerKey + Math.min(BIG_IN_HOLD_NANOS, nanosFor(big)));
             tell();
             return result;
         }));
@@ -285,7 +298,9 @@ public final class Copier implements AutoCloseable {
     }
 
     private long keys() {
-        return sources.values().stream().mapToLong(source -> source.ledger().count()).sum();
+        return sources.values().stream()
+                .mapToLong(source -> source.ledger().count())
+                .sum();
     }
 
     private long waiting() {
@@ -293,7 +308,9 @@ public final class Copier implements AutoCloseable {
     }
 
     private List<BigKey> bigWaiting() {
-        return sources.values().stream().flatMap(source -> source.bigKeys().waiting().stream()).toList();
+        return sources.values().stream()
+                .flatMap(source -> source.bigKeys().waiting().stream())
+                .toList();
     }
 
     private static long nanosFor(List<BigKey> keys) {
@@ -311,9 +328,12 @@ public final class Copier implements AutoCloseable {
         told = nodes.nanoTime();
         List<BigKey> big = bigWaiting();
         long unread = sources.values().stream().mapToLong(Source::unread).sum();
-        double restOfScan = sources.values().stream().mapToDouble(Source::restOfScan).max().orElse(0);
+        double restOfScan =
+                sources.values().stream().mapToDouble(Source::restOfScan).max().orElse(0);
         long scan = Math.max((long) ((told - begun) * restOfScan), pace.nanos(unread, 0));
-        long rest = Math.max(waiting() * nanosPerKey + nanosFor(big), pace.nanos(waiting(), big.stream().mapToLong(BigKey::bytes).sum()));
+        long rest = Math.max(
+                waiting() * nanosPerKey + nanosFor(big),
+                pace.nanos(waiting(), big.stream().mapToLong(BigKey::bytes).sum()));
         progress = new Copied(
                 keys(),
                 sources.values().stream().mapToLong(Source::bytes).sum(),

@@ -52,7 +52,10 @@ final class Key implements Comparable<Key> {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < Math.min(SHOWN, bytes.length); i++) {
             byte each = bytes[i];
-            text.append(each >= ' ' && each <= '~' ? Character.toString(each) : String.format(Locale.ROOT, "\\x%02x", each));
+            text.append(
+                    each >= ' ' && each <= '~'
+                            ? Character.toString(each)
+                            : String.format(Locale.ROOT, "\\x%02x", each));
         }
         return bytes.length > SHOWN ? text + "..." : text.toString();
     }

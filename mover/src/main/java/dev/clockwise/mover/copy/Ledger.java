@@ -62,6 +62,8 @@ final class Ledger {
     }
 
     Optional<List<byte[]>> all() {
-        return halvings == 0 ? Optional.of(keys.keySet().stream().map(Key::bytes).toList()) : Optional.empty();
+        return halvings == 0
+                ? Optional.of(keys.keySet().stream().map(Key::bytes).toList())
+                : Optional.empty();
     }
 }

@@ -142,11 +142,12 @@ abstract class Pieces {
         @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
             long last = rank + elements - 1;
-            return (list ? ask("LRANGE", key, rank, last) : ask("ZRANGE", key, rank, last, "WITHSCORES")).thenApply(reply -> {
-                List<byte[][]> commands = list ? items(listOf(reply)) : members(listOf(reply));
-                endIf(rank <= last);
-                return commands;
-            });
+            return (list ? ask("LRANGE", key, rank, last) : ask("ZRANGE", key, rank, last, "WITHSCORES"))
+                    .thenApply(reply -> {
+                        List<byte[][]> commands = list ? items(listOf(reply)) : members(listOf(reply));
+                        endIf(rank <= last);
+                        return commands;
+                    });
         }
 
         private List<byte[][]> items(List<Value> items) {
@@ -226,10 +227,12 @@ abstract class Pieces {
             if (!fieldsCanExpire || names.isEmpty()) {
                 return completedFuture(List.of());
             }
-            return server.send(command("HPEXPIRETIME", key, "FIELDS", names.size(), names)).thenApply(reply -> {
-                fieldsCanExpire = !(reply instanceof Value.Error error && error.text().startsWith("ERR unknown command"));
-                return fieldsCanExpire ? listOf(unlessTorn("HPEXPIRETIME", reply)) : List.of();
-            });
+            return server.send(command("HPEXPIRETIME", key, "FIELDS", names.size(), names))
+                    .thenApply(reply -> {
+                        fieldsCanExpire = !(reply instanceof Value.Error error
+                                && error.text().startsWith("ERR unknown command"));
+                        return fieldsCanExpire ? listOf(unlessTorn("HPEXPIRETIME", reply)) : List.of();
+                    });
         }
 
         @Override

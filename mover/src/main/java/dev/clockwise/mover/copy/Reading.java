@@ -22,7 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param big its size, if it is big
  */
 @SuppressWarnings("ArrayRecordComponent") // readings are not compared as a whole
-record Reading(Key key, String type, long expiry, byte[] value, @Nullable BigKey big) {
+record Reading(
+        Key key,
+        String type,
+        long expiry,
+        byte[] value,
+        @Nullable BigKey big) {
     static final String STRING = "string";
     static final String STREAM = "stream";
 
@@ -89,7 +94,8 @@ record Reading(Key key, String type, long expiry, byte[] value, @Nullable BigKey
         return read(server, List.of(key), 1, 0, -1).thenApply(one -> one.get(0));
     }
 
-    private static CompletableFuture<List<Reading>> read(Server server, List<Key> keys, int micros, int values, int mostBytes) {
+    private static CompletableFuture<List<Reading>> read(
+            Server server, List<Key> keys, int micros, int values, int mostBytes) {
         return server.ask("EVAL", SCRIPT, keys.size(), keys, micros, values, BigKey.ELEMENTS, mostBytes)
                 .thenApply(reply -> {
                     List<Reading> readings = new ArrayList<>(keys.size());
@@ -110,7 +116,8 @@ record Reading(Key key, String type, long expiry, byte[] value, @Nullable BigKey
         if (parts.size() == 3) {
             return new Reading(key, type, expiry, bytesOf(parts.get(2)), null);
         }
-        BigKey big = new BigKey(key.bytes(), type.equals(GROUPS) ? STREAM : type, numberOf(parts.get(2)), numberOf(parts.get(3)));
+        BigKey big = new BigKey(
+                key.bytes(), type.equals(GROUPS) ? STREAM : type, numberOf(parts.get(2)), numberOf(parts.get(3)));
         return new Reading(key, type, expiry, EMPTY, big);
     }
 

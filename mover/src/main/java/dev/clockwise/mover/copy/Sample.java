@@ -18,7 +18,8 @@ final class Sample {
 
     void offer(Reading reading) {
         boolean big = reading.big() != null;
-        String kind = big ? "big " + reading.type() : reading.expiry() < 0 ? reading.type() : "expiring " + reading.type();
+        String kind =
+                big ? "big " + reading.type() : reading.expiry() < 0 ? reading.type() : "expiring " + reading.type();
         int most = big ? 1 : perKind;
         NavigableMap<Long, Key> chosen = kinds.computeIfAbsent(kind, first -> new TreeMap<>());
         long lot = reading.key().lot();

@@ -39,15 +39,16 @@ final class Scan {
 
     /** Reads one page. A key costs about a microsecond. */
     CompletableFuture<Void> next(Consumer<byte[]> keys) {
-        return budget.spend(micros -> server.ask("SCAN", cursor, "COUNT", micros)).thenAccept(page -> {
-            cursor = listOf(page).get(0).toString();
-            more = !cursor.equals("0");
-            for (Value key : listOf(listOf(page).get(1))) {
-                seen++;
-                if (!isFence(bytesOf(key))) {
-                    keys.accept(bytesOf(key));
-                }
-            }
-        });
+        return budget.spend(micros -> server.ask("SCAN", cursor, "COUNT", micros))
+                .thenAccept(page -> {
+                    cursor = listOf(page).get(0).toString();
+                    more = !cursor.equals("0");
+                    for (Value key : listOf(listOf(page).get(1))) {
+                        seen++;
+                        if (!isFence(bytesOf(key))) {
+                            keys.accept(bytesOf(key));
+                        }
+                    }
+                });
     }
 }

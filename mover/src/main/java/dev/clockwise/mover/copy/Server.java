@@ -51,12 +51,15 @@ record Server(Line line, Halt halt) {
 
     /** Sends a PING now and then, until the halt. A server with a {@code timeout} closes idle connections. */
     void keepAlive(Nodes nodes) {
-        CompletableFuture<?> unused = repeatWhile(() -> true, () -> nodes.pause(IDLE_NANOS).thenCompose(idle -> send(command("PING"))));
+        CompletableFuture<?> unused =
+                repeatWhile(() -> true, () -> nodes.pause(IDLE_NANOS).thenCompose(idle -> send(command("PING"))));
     }
 
     /** The server's clock, in milliseconds. */
     CompletableFuture<Long> time() {
-        return ask("TIME").thenApply(time -> numberOf(listOf(time).get(0)) * 1000 + numberOf(listOf(time).get(1)) / 1000);
+        return ask("TIME")
+                .thenApply(time -> numberOf(listOf(time).get(0)) * 1000
+                        + numberOf(listOf(time).get(1)) / 1000);
     }
 
     /** A section of {@code INFO}. */

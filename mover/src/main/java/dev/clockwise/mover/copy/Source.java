@@ -26,7 +26,15 @@ final class Source {
     private static final int SAMPLE_IN_HOLD = 4;
 
     /** What all sources of a copy share. {@code memory} is for each list of names. */
-    record Shared(Nodes nodes, MovingKeys moving, Map<String, Target> targets, Throttle throttle, Pace pace, Halt halt, long memory, Runnable progressed) {}
+    record Shared(
+            Nodes nodes,
+            MovingKeys moving,
+            Map<String, Target> targets,
+            Throttle throttle,
+            Pace pace,
+            Halt halt,
+            long memory,
+            Runnable progressed) {}
 
     private final Shared shared;
     private final String place;
@@ -68,7 +76,8 @@ final class Source {
 
     /** Whether a key moves away from here. A stray key does not: its owner has the true value. */
     boolean gives(byte[] key) {
-        return !shared.moving().toServer(key).equals(place) && shared.moving().fromServer(key).equals(place);
+        return !shared.moving().toServer(key).equals(place)
+                && shared.moving().fromServer(key).equals(place);
     }
 
     Target target(Key key) {
@@ -89,18 +98,25 @@ final class Source {
         return changes.track(shared.nodes())
                 .thenCompose(on -> server.ask("DBSIZE").thenAcceptBoth(server.section("memory"), (keys, memory) -> {
                     size = numberOf(keys);
-                    cache = !memory.getOrDefault("maxmemory", "0").equals("0") && !"noeviction".equals(memory.get("maxmemory_policy"));
+                    cache = !memory.getOrDefault("maxmemory", "0").equals("0")
+                            && !"noeviction".equals(memory.get("maxmemory_policy"));
                 }))
-                .thenCompose(known -> sideBySide(shared.targets().values(),
-                        target -> ClockGap.between(server, target.server()).thenAccept(gap -> clocks.put(target, gap))));
+                .thenCompose(known -> sideBySide(
+                        shared.targets().values(),
+                        target ->
+                                ClockGap.between(server, target.server()).thenAccept(gap -> clocks.put(target, gap))));
     }
 
     /** The first pass. Changed keys wait until it is over, unless their list grows long. */
     CompletableFuture<Void> copyAll() {
-        return repeatWhile(scan::hasMore, () -> scan.next(this::scanned).thenCompose(page -> {
-                    shared.progressed().run();
-                    return changes.isLong() ? copyChanged() : repeatWhile(() -> queue.size() >= lastBatch, this::copyBatch);
-                }))
+        return repeatWhile(
+                        scan::hasMore,
+                        () -> scan.next(this::scanned).thenCompose(page -> {
+                            shared.progressed().run();
+                            return changes.isLong()
+                                    ? copyChanged()
+                                    : repeatWhile(() -> queue.size() >= lastBatch, this::copyBatch);
+                        }))
                 .thenCompose(over -> copyQueue());
     }
 
@@ -137,7 +153,8 @@ final class Source {
     }
 
     private CompletableFuture<List<Reading>> strikeAndRead(int micros) {
-        List<Key> keys = Reading.first(queue, shared.pace().allow(Math.min(Reading.keysIn(micros), 2 * lastBatch + 16)));
+        List<Key> keys =
+                Reading.first(queue, shared.pace().allow(Math.min(Reading.keysIn(micros), 2 * lastBatch + 16)));
         keys.forEach(changes::strike);
         return Reading.values(server, keys, micros);
     }
@@ -157,13 +174,19 @@ final class Source {
                 if (bigKeys.forget(reading.key())) {
                     shrunk.add(reading.key());
                 }
-                small.computeIfAbsent(target(reading.key()), first -> new ArrayList<>()).add(reading);
+                small.computeIfAbsent(target(reading.key()), first -> new ArrayList<>())
+                        .add(reading);
             }
         }
         // To overwrite a big copy would block the target. UNLINK frees it in the background.
         return CompletableFuture.allOf(
                 sideBySide(shrunk, key -> target(key).server().ask("UNLINK", key)),
-                sideBySide(small.entrySet(), batch -> write(batch.getKey(), Target.commands(batch.getValue(), clock(batch.getKey()).ahead()))));
+                sideBySide(
+                        small.entrySet(),
+                        batch -> write(
+                                batch.getKey(),
+                                Target.commands(
+                                        batch.getValue(), clock(batch.getKey()).ahead()))));
     }
 
     CompletableFuture<Void> write(Target target, List<byte[][]> commands) {

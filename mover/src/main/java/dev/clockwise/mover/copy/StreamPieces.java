@@ -42,7 +42,9 @@ final class StreamPieces extends Pieces {
 
         @Override
         public int compareTo(Id other) {
-            return time == other.time ? Long.compareUnsigned(sequence, other.sequence) : Long.compareUnsigned(time, other.time);
+            return time == other.time
+                    ? Long.compareUnsigned(sequence, other.sequence)
+                    : Long.compareUnsigned(time, other.time);
         }
 
         @Override
@@ -86,7 +88,8 @@ final class StreamPieces extends Pieces {
     private CompletableFuture<List<byte[][]>> head() {
         // Only a group can create a stream that has no entries.
         List<byte[][]> commands = new ArrayList<>(List.of(
-                command("XGROUP", "CREATE", key, "clockwise", 0, "MKSTREAM"), command("XGROUP", "DESTROY", key, "clockwise")));
+                command("XGROUP", "CREATE", key, "clockwise", 0, "MKSTREAM"),
+                command("XGROUP", "DESTROY", key, "clockwise")));
         return ask("XINFO", "STREAM", key)
                 .thenAccept(stream -> counters(fieldsOf(stream)))
                 .thenCompose(known -> ask("XINFO", "GROUPS", key))
@@ -98,7 +101,11 @@ final class StreamPieces extends Pieces {
         if (!isTorn()) {
             lastId = Id.parse(stream.apply("last-generated-id"));
             groups.add(lastId);
-            closing.add(command("XSETID", key, lastId, option("ENTRIESADDED", stream.apply("entries-added")),
+            closing.add(command(
+                    "XSETID",
+                    key,
+                    lastId,
+                    option("ENTRIESADDED", stream.apply("entries-added")),
                     option("MAXDELETEDID", stream.apply("max-deleted-entry-id"))));
         }
     }
@@ -113,7 +120,8 @@ final class StreamPieces extends Pieces {
         groupNames.add(name);
         groups.add("group", name, delivered);
         commands.add(command("XGROUP", "CREATE", key, name, delivered));
-        closing.add(command("XGROUP", "SETID", key, name, delivered, option("ENTRIESREAD", group.apply("entries-read"))));
+        closing.add(
+                command("XGROUP", "SETID", key, name, delivered, option("ENTRIESREAD", group.apply("entries-read"))));
         return ask("XINFO", "CONSUMERS", key, name).thenAccept(consumers -> {
             for (Value each : listOf(consumers)) {
                 Value consumer = fieldsOf(each).apply("name");
@@ -127,10 +135,13 @@ final class StreamPieces extends Pieces {
     private CompletableFuture<List<byte[][]>> page(int count, Id last) {
         List<Value> found = new ArrayList<>();
         Map<Value, List<Value>> pending = new LinkedHashMap<>();
-        CompletableFuture<Void> range =
-                withEntries ? ask("XRANGE", key, from, last, "COUNT", count).thenAccept(page -> found.addAll(listOf(page))) : done();
-        return range.thenCompose(read -> oneByOne(groupNames,
-                        group -> ask("XPENDING", key, group, from, last, count).thenAccept(page -> pending.put(group, listOf(page)))))
+        CompletableFuture<Void> range = withEntries
+                ? ask("XRANGE", key, from, last, "COUNT", count).thenAccept(page -> found.addAll(listOf(page)))
+                : done();
+        return range.thenCompose(read -> oneByOne(
+                        groupNames,
+                        group -> ask("XPENDING", key, group, from, last, count)
+                                .thenAccept(page -> pending.put(group, listOf(page)))))
                 .thenApply(read -> {
                     Id end = Stream.concat(Stream.of(found), pending.values().stream())
                             .filter(page -> page.size() == count)
@@ -188,6 +199,7 @@ final class StreamPieces extends Pieces {
         Value idle = pending.get(2);
         Value deliveries = pending.get(3);
         groups.add(group, id, consumer, deliveries);
-        return command("XCLAIM", key, group, consumer, 0, id, "IDLE", idle, "RETRYCOUNT", deliveries, "FORCE", "JUSTID");
+        return command(
+                "XCLAIM", key, group, consumer, 0, id, "IDLE", idle, "RETRYCOUNT", deliveries, "FORCE", "JUSTID");
     }
 }

@@ -50,7 +50,12 @@ public final class Sweep {
 
     /** The same without a scan: deletes the doomed ones among known keys. */
     public static CompletableFuture<Long> remove(
-            Nodes nodes, Line line, List<byte[]> keys, Predicate<byte[]> doomed, Throttle throttle, LongConsumer progress) {
+            Nodes nodes,
+            Line line,
+            List<byte[]> keys,
+            Predicate<byte[]> doomed,
+            Throttle throttle,
+            LongConsumer progress) {
         Sweep sweep = new Sweep(nodes, line, doomed, throttle, progress);
         return nodes.inLoop(() -> sweep.unlink(keys.iterator()).thenApply(over -> sweep.removed));
     }

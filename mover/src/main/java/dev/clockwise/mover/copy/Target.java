@@ -89,7 +89,8 @@ final class Target {
             evicted += count < evictedBefore ? count : count - evictedBefore;
             evictedBefore = count;
             if (evicted > 0 && !mayEvict) {
-                throw new Stop(server + " is full and has evicted " + evicted + " keys: raise its maxmemory, or give it a smaller weight");
+                throw new Stop(server + " is full and has evicted " + evicted
+                        + " keys: raise its maxmemory, or give it a smaller weight");
             }
         });
     }

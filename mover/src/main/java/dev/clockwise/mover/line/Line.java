@@ -96,26 +96,29 @@ public final class Line {
 
     /** A field of {@code INFO}. */
     public CompletableFuture<String> field(String section, String name) {
-        return fields(section).thenApply(fields -> Optional.ofNullable(fields.get(name)).orElseThrow(this::noRedis));
+        return fields(section)
+                .thenApply(fields -> Optional.ofNullable(fields.get(name)).orElseThrow(this::noRedis));
     }
 
     /** The fields of a section of {@code INFO}. */
     public CompletableFuture<Map<String, String>> fields(String section) {
-        return ask("INFO", section).thenApply(text -> text.toString()
-                .lines()
-                .map(line -> line.split(":", 2))
-                .filter(parts -> parts.length == 2)
-                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first)));
+        return ask("INFO", section)
+                .thenApply(text -> text.toString()
+                        .lines()
+                        .map(line -> line.split(":", 2))
+                        .filter(parts -> parts.length == 2)
+                        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first)));
     }
 
     /** The fence of the server; negative if it has no true one. */
     public CompletableFuture<Long> fence() {
-        return send(Stream.of(Fence.reading()).map(Ask::bytes).toArray(byte[][]::new)).thenApply(reply -> {
-            if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
-                throw refusal("GETRANGE", error.text());
-            }
-            return Fence.versionOf(reply.toString());
-        });
+        return send(Stream.of(Fence.reading()).map(Ask::bytes).toArray(byte[][]::new))
+                .thenApply(reply -> {
+                    if (reply instanceof Value.Error error && !error.text().startsWith("WRONGTYPE ")) {
+                        throw refusal("GETRANGE", error.text());
+                    }
+                    return Fence.versionOf(reply.toString());
+                });
     }
 
     /** Raises the fence to a version that was published. It fails if the fence is higher: then this mover was overtaken. */

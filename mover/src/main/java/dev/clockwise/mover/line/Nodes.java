@@ -74,9 +74,7 @@ public final class Nodes implements AutoCloseable {
                 options.apply(NodeOptions.of(MOVER + ProcessHandle.current().pid())),
                 new Dialer.Shared(source));
         return new Nodes(
-                loop,
-                (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version),
-                afterClose);
+                loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version), afterClose);
     }
 
     /**
@@ -86,7 +84,8 @@ public final class Nodes implements AutoCloseable {
      */
     public static Nodes open(List<Node> nodes, long version, UnaryOperator<NodeOptions> options) {
         nodes.forEach(NodeAddress::of);
-        TopologySource source = new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
+        TopologySource source =
+                new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         try {
             return under(version, source, loops, options, loops::close);

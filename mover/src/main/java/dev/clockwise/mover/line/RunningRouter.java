@@ -24,7 +24,8 @@ public final class RunningRouter {
     public RunningRouter(Fleet fleet) {
         this.fleet = fleet;
         this.loop = fleet.loops().get(0);
-        this.nodes = new Nodes(loop.loop(), (node, spoken) -> loop.exclusive(node, spoken).onlooker(), () -> {});
+        this.nodes = new Nodes(
+                loop.loop(), (node, spoken) -> loop.exclusive(node, spoken).onlooker(), () -> {});
     }
 
     /** Its nodes. Lines to them have the router's name. They pass every fence, so they must not write. */

@@ -85,7 +85,8 @@ public final class Visit implements AutoCloseable {
         try {
             return reply.get(nanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw new Stop(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+            throw new Stop(
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
         } catch (TimeoutException e) {
             throw new Stop("node " + node.quotedId() + " did not answer " + command + " in time", e);
         } catch (InterruptedException e) {

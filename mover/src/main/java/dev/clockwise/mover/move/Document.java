@@ -113,9 +113,12 @@ final class Document {
             return false;
         }
         boolean endsOwnHold = sent.stream()
-                .anyMatch(each -> each.deadline().isPresent() && each.then(each.topology()).equals(found));
+                .anyMatch(each -> each.deadline().isPresent()
+                        && each.then(each.topology()).equals(found));
         return !endsOwnHold
-                || entry(found.version()).filter(entry -> entry.command().contains("deadline")).isEmpty();
+                || entry(found.version())
+                        .filter(entry -> entry.command().contains("deadline"))
+                        .isEmpty();
     }
 
     /** Whether the source has heard of nothing newer. Safe for any thread. */

@@ -39,8 +39,10 @@ final class Durability {
             switch (waits.await(kind(taker))) {
                 case LOG -> waits.pause(SYNC.minus(waits.since(start)));
                 case SNAPSHOTS -> snapshot(taker);
-                case NONE -> tally.note("node " + taker.node().quotedId()
-                        + " shows no persistence, but its keys come from a node that has it: set appendonly or save there");
+                case NONE ->
+                    tally.note(
+                            "node " + taker.node().quotedId()
+                                    + " shows no persistence, but its keys come from a node that has it: set appendonly or save there");
             }
         }
     }
@@ -49,8 +51,10 @@ final class Durability {
         return line.fields("persistence").thenCompose(fields -> switch (fields.getOrDefault("aof_enabled", "")) {
             case "1" -> CompletableFuture.completedFuture(Kind.LOG);
             // A managed server may refuse CONFIG. It refuses BGSAVE then too.
-            case "0" -> line.ask("CONFIG", "GET", "save")
-                    .handle((reply, refused) -> String.valueOf(reply).matches(".*[0-9].*") ? Kind.SNAPSHOTS : Kind.NONE);
+            case "0" ->
+                line.ask("CONFIG", "GET", "save")
+                        .handle((reply, refused) ->
+                                String.valueOf(reply).matches(".*[0-9].*") ? Kind.SNAPSHOTS : Kind.NONE);
             default -> CompletableFuture.completedFuture(Kind.NONE);
         });
     }

@@ -46,7 +46,12 @@ final class Move {
         this.moving = moving;
         this.servers = servers;
         this.seal = new Seal(job, servers);
-        this.copier = new Copier(servers.nodes(), moving, servers.sides().givers(), servers.sides().takers(), job.options().throttle());
+        this.copier = new Copier(
+                servers.nodes(),
+                moving,
+                servers.sides().givers(),
+                servers.sides().takers(),
+                job.options().throttle());
     }
 
     /** M1: takes the document over, and then acts under its own version only. Returns after the switch. */
@@ -100,15 +105,22 @@ final class Move {
             }
             giveUpHold(lastCopy);
         }
-        throw new Stop("the last changes did not fit into any of " + MOST_HOLDS + " holds: try again with fewer writes");
+        throw new Stop(
+                "the last changes did not fit into any of " + MOST_HOLDS + " holds: try again with fewer writes");
     }
 
     /** Deletes at the takers what they are to receive. These are the keys that would leave them on the way back. */
     private void cleanTakers() {
         AtomicLong deleted = new AtomicLong();
-        servers.sweep(servers.takers(), MovingKeys.of(moving.after(), moving.before()), KnownKeys.NONE, begun, deleted::addAndGet);
+        servers.sweep(
+                servers.takers(),
+                MovingKeys.of(moving.after(), moving.before()),
+                KnownKeys.NONE,
+                begun,
+                deleted::addAndGet);
         if (deleted.get() > 0 && tally.attempts() == 1) {
-            tally.note(Wording.plural(deleted.get(), "old value was", "old values were") + " deleted at the new owners");
+            tally.note(
+                    Wording.plural(deleted.get(), "old value was", "old values were") + " deleted at the new owners");
         }
     }
 
@@ -176,7 +188,8 @@ final class Move {
         document.requireStill(own);
         servers.keepAlive();
         Duration reserve = job.options().longestHold();
-        if (!own.held().isEmpty() && waits.now().plus(reserve.dividedBy(2)).isAfter(own.deadline().orElseThrow())) {
+        if (!own.held().isEmpty()
+                && waits.now().plus(reserve.dividedBy(2)).isAfter(own.deadline().orElseThrow())) {
             pauseFor(reserve);
         }
     }
@@ -186,7 +199,8 @@ final class Move {
         Copied copied = copier.progress();
         tally.copied(copied);
         if (copied.evicted() > 0) {
-            tally.note("the new owners evicted " + Wording.plural(copied.evicted(), "key") + " during the copy: give them more memory");
+            tally.note("the new owners evicted " + Wording.plural(copied.evicted(), "key")
+                    + " during the copy: give them more memory");
         }
     }
 }

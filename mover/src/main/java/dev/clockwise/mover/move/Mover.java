@@ -60,10 +60,12 @@ public final class Mover implements AutoCloseable {
                 return end(job, End.MOVED, clear(job, found));
             }
             if (!LastMove.same(found.topology(), before)) {
-                return end(job, End.FAILED, job.document().changed(found) + ": plan the move again; nothing was changed");
+                return end(
+                        job, End.FAILED, job.document().changed(found) + ": plan the move again; nothing was changed");
             }
             if (found.next().filter(next -> LastMove.same(next, after)).isEmpty()) {
-                Optional.ofNullable(clear(job, found)).ifPresent(problem -> job.tally().note("of the move before, " + problem));
+                Optional.ofNullable(clear(job, found))
+                        .ifPresent(problem -> job.tally().note("of the move before, " + problem));
             }
             return attempts(job, moving);
         });
@@ -176,7 +178,8 @@ public final class Mover implements AutoCloseable {
             job.tally().step(Step.CANCEL);
             job.document().publish(found.then(found.topology()));
         }
-        return removal(() -> waits.despiteOneStop(() -> new Leftovers(job).remove(target, found.topology(), KnownKeys.NONE)));
+        return removal(
+                () -> waits.despiteOneStop(() -> new Leftovers(job).remove(target, found.topology(), KnownKeys.NONE)));
     }
 
     private static @Nullable String removal(Runnable work) {
@@ -189,7 +192,8 @@ public final class Mover implements AutoCloseable {
     }
 
     private static String leftBecause(RuntimeException problem) {
-        return "keys may be left at servers that do not own them: " + asStop(problem).getMessage();
+        return "keys may be left at servers that do not own them: "
+                + asStop(problem).getMessage();
     }
 
     /** Even a fault of this program must not leave a hold behind. */

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 /** Shuts out the connections that act under an older version: first the fence, then the list, then the kills. */
 final class Seal {
     /** Subscriptions and nameplates have other names. They carry no keys. */
-    private static final Pattern NAMED = Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,18}) ", Pattern.MULTILINE);
+    private static final Pattern NAMED =
+            Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,18}) ", Pattern.MULTILINE);
 
     private final Servers servers;
     private final Document document;
@@ -84,7 +85,9 @@ final class Seal {
      * against nobody. The first run of code is slow, and the first fence of a server needs the store.
      */
     void prepareHold(long begun) {
-        List<Client> last = awaitRouters(options.patience().multipliedBy(3), routers -> behind(routers, begun).isEmpty());
+        List<Client> last = awaitRouters(
+                options.patience().multipliedBy(3),
+                routers -> behind(routers, begun).isEmpty());
         for (String router : behind(last, begun)) {
             tally.note("router " + router + " has not followed to version " + begun + ", and is shut out until it does:"
                     + " it is stopped, cannot reach the store, or follows another copy of the file");
@@ -104,7 +107,8 @@ final class Seal {
     private List<Client> awaitRouters(Duration patience, Predicate<List<Client>> wanted) {
         long start = waits.nanoTime();
         while (true) {
-            List<Client> routers = list(servers.all()).stream().filter(Client::isRouter).toList();
+            List<Client> routers =
+                    list(servers.all()).stream().filter(Client::isRouter).toList();
             routers.forEach(this::requireSameDocument);
             if (wanted.test(routers) || waits.since(start).compareTo(patience) >= 0) {
                 return routers;

@@ -70,8 +70,8 @@ final class Servers implements AutoCloseable {
             Removal.requirePrimary(all.get(i).node(), roles.get(i));
             int first = runIds.indexOf(runIds.get(i));
             if (first != i) {
-                throw new Stop(Nodes.place(all.get(first).node()) + " and " + Nodes.place(all.get(i).node())
-                        + " are one server: spell its address in one way");
+                throw new Stop(Nodes.place(all.get(first).node()) + " and "
+                        + Nodes.place(all.get(i).node()) + " are one server: spell its address in one way");
             }
         }
     }

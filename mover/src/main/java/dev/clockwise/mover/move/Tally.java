@@ -89,6 +89,17 @@ final class Tally {
 
     Outcome outcome(Outcome.End end, @Nullable String problem, Revision revision) {
         return new Outcome(
-                end, problem, revision, keys, bytes, removed, compared, hold.time, pause.time, waits.since(start), attempts, List.copyOf(notes));
+                end,
+                problem,
+                revision,
+                keys,
+                bytes,
+                removed,
+                compared,
+                hold.time,
+                pause.time,
+                waits.since(start),
+                attempts,
+                List.copyOf(notes));
     }
 }

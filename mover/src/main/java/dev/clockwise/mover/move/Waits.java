@@ -88,7 +88,8 @@ final class Waits {
         List<CompletableFuture<T>> begun = all.stream().map(work).toList();
         CompletableFuture<Void> over = CompletableFuture.allOf(begun.toArray(CompletableFuture<?>[]::new));
         for (CompletableFuture<T> one : begun) {
-            CompletableFuture<?> unused = one.handle((value, problem) -> problem != null && over.completeExceptionally(problem));
+            CompletableFuture<?> unused =
+                    one.handle((value, problem) -> problem != null && over.completeExceptionally(problem));
         }
         await(over);
         return begun.stream().map(Waits::result).toList();
@@ -113,7 +114,8 @@ final class Waits {
                 lastTick = nanoTime();
                 chore.run();
             }
-            Future<?> timer = loop.schedule(() -> next.complete(null), Math.min(left, TICK.toNanos()), TimeUnit.NANOSECONDS);
+            Future<?> timer =
+                    loop.schedule(() -> next.complete(null), Math.min(left, TICK.toNanos()), TimeUnit.NANOSECONDS);
             waiting.until(next);
             timer.cancel(false);
         }

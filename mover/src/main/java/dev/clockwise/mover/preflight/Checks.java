@@ -41,7 +41,8 @@ final class Checks {
     }
 
     List<Finding> run() {
-        List<Survey> all = Stream.concat(givers.stream(), takers.stream()).distinct().toList();
+        List<Survey> all =
+                Stream.concat(givers.stream(), takers.stream()).distinct().toList();
         all.forEach(this::kindOfServer);
         apart(all);
         if (findings.isEmpty()) { // else the rest may only be the effects of a wrong address
@@ -73,15 +74,27 @@ final class Checks {
                 .map(database -> database + " (" + Wording.plural(server.number(database), "key") + ")")
                 .toList();
         if (!databases.isEmpty()) {
-            add(REFUSED, "databases", server + " uses " + Wording.list(databases, 16) + ", and only db0 can move: bring those keys to another server first");
+            add(
+                    REFUSED,
+                    "databases",
+                    server + " uses " + Wording.list(databases, 16)
+                            + ", and only db0 can move: bring those keys to another server first");
         }
         if (!server.forbidden().isEmpty()) {
-            add(REFUSED, "rights", server + " forbids " + String.join(", ", server.forbidden()) + ": allow that for the user in its address");
+            add(
+                    REFUSED,
+                    "rights",
+                    server + " forbids " + String.join(", ", server.forbidden())
+                            + ": allow that for the user in its address");
         }
     }
 
     static Finding cluster(Node node) {
-        return new Finding(REFUSED, "cluster", "node " + node.quotedId() + " is part of a Redis Cluster, which moves its keys itself: name a plain server");
+        return new Finding(
+                REFUSED,
+                "cluster",
+                "node " + node.quotedId()
+                        + " is part of a Redis Cluster, which moves its keys itself: name a plain server");
     }
 
     private void apart(List<Survey> all) {
@@ -89,7 +102,11 @@ final class Checks {
         for (Survey server : all) {
             Survey twin = byRunId.putIfAbsent(server.text("run_id"), server);
             if (twin != null) {
-                add(REFUSED, "same-server", twin + " and " + server + " are one server: spell its address in one way; plan --apply changes only an address");
+                add(
+                        REFUSED,
+                        "same-server",
+                        twin + " and " + server
+                                + " are one server: spell its address in one way; plan --apply changes only an address");
             }
         }
     }
@@ -105,7 +122,8 @@ final class Checks {
                 String name = router.name() + " on " + router.host();
                 // A server of several nodes has several roles. And a mover that still runs puts routers ahead.
                 boolean differs = (router.state() == Routers.State.DIFFERENT && nodes == 1)
-                        || (router.state() == Routers.State.AHEAD && present.next().isEmpty());
+                        || (router.state() == Routers.State.AHEAD
+                                && present.next().isEmpty());
                 if (nodes == 0 ? !ours.contains(router.name()) : differs) {
                     foreign.add(name);
                 } else if (nodes > 0 && router.state() == Routers.State.BEHIND) {
@@ -114,10 +132,18 @@ final class Checks {
             }
         }
         if (!foreign.isEmpty()) {
-            add(RISK, "routers", "another topology is served at these servers, by " + listed(foreign) + ": check the addresses, and name the file or store that the routers follow");
+            add(
+                    RISK,
+                    "routers",
+                    "another topology is served at these servers, by " + listed(foreign)
+                            + ": check the addresses, and name the file or store that the routers follow");
         }
         if (!behind.isEmpty()) {
-            add(WARNING, "routers", "version " + present.version() + " has not reached " + listed(behind) + ": see clockwise topology routers; a router must follow this very file or store");
+            add(
+                    WARNING,
+                    "routers",
+                    "version " + present.version() + " has not reached " + listed(behind)
+                            + ": see clockwise topology routers; a router must follow this very file or store");
         }
         if (ours.isEmpty() && !givers.isEmpty()) {
             add(WARNING, "routers", "no router is connected: make sure that all clients will use the new topology");
@@ -134,40 +160,70 @@ final class Checks {
 
     private void strangers(Survey server) {
         if (!server.strangers().isEmpty()) {
-            add(RISK, "clients", server + " has clients that bypass the routers, " + listed(server.strangers()) + ": stop them, or they lose the keys that move");
+            add(
+                    RISK,
+                    "clients",
+                    server + " has clients that bypass the routers, " + listed(server.strangers())
+                            + ": stop them, or they lose the keys that move");
         }
     }
 
     private void versions(Survey taker) {
-        anyGiver(giver -> !taker.reads(giver)).ifPresent(giver -> add(RISK, "version",
-                taker + " is " + taker.version() + " and may not read the DUMP of " + giver.version() + " (" + giver + "): upgrade it, unless all keys are strings"));
-        anyGiver(giver -> !giver.reads(taker)).ifPresent(giver -> add(WARNING, "version",
-                taker + " is " + taker.version() + ", so only strings may find their way back to " + giver.version() + " (" + giver + ")"));
+        anyGiver(giver -> !taker.reads(giver))
+                .ifPresent(giver -> add(
+                        RISK,
+                        "version",
+                        taker + " is " + taker.version() + " and may not read the DUMP of " + giver.version() + " ("
+                                + giver + "): upgrade it, unless all keys are strings"));
+        anyGiver(giver -> !giver.reads(taker))
+                .ifPresent(giver -> add(
+                        WARNING,
+                        "version",
+                        taker + " is " + taker.version() + ", so only strings may find their way back to "
+                                + giver.version() + " (" + giver + ")"));
     }
 
     private void memory(Survey taker) {
-        long coming = givers.stream().mapToLong(giver -> giver.keys().bytesTo(taker.node())).sum();
+        long coming = givers.stream()
+                .mapToLong(giver -> giver.keys().bytesTo(taker.node()))
+                .sum();
         long needed = taker.number("used_memory") - taker.keys().bytesInTheWay() + coming;
         String limit = taker.number("maxmemory") > 0 ? "maxmemory" : "total_system_memory";
         long most = taker.number(limit);
         if (most > 0 && needed > 0.9 * most) {
             boolean caches = taker.evicts() && givers.stream().allMatch(Survey::evicts);
-            add(needed > most && !caches ? RISK : WARNING, "memory",
-                    taker + " needs about " + Wording.bytes(needed) + ", and its " + limit + " is " + Wording.bytes(most)
-                            + (taker.evicts() ? ", where it evicts keys" : ", where writes fail") + ": give it more memory, or fewer keys");
+            add(
+                    needed > most && !caches ? RISK : WARNING,
+                    "memory",
+                    taker + " needs about " + Wording.bytes(needed) + ", and its " + limit + " is "
+                            + Wording.bytes(most) + (taker.evicts() ? ", where it evicts keys" : ", where writes fail")
+                            + ": give it more memory, or fewer keys");
         }
     }
 
     /** What the keys had at a giver, they should have at the taker too. */
     private void settings(Survey taker) {
-        anyGiver(giver -> giver.evicts() != taker.evicts()).ifPresent(giver -> add(WARNING, "eviction",
-                taker + " " + eviction(taker) + ", but " + giver + " " + eviction(giver) + ": set maxmemory and its policy alike"));
-        anyGiver(giver -> Objects.equals(giver.saves(), true) && Objects.equals(taker.saves(), false)).ifPresent(giver -> add(WARNING, "persistence",
-                taker + " saves nothing to disk, but " + giver + " does: set appendonly or save, or a restart loses the keys"));
-        anyGiver(giver -> giver.number("connected_slaves") > 0 && taker.number("connected_slaves") == 0).ifPresent(giver -> add(WARNING, "replica",
-                taker + " has no replica, but " + giver + " has: give it one"));
-        anyGiver(giver -> giver.number("number_of_libraries") > taker.number("number_of_libraries")).ifPresent(giver -> add(WARNING, "functions",
-                taker + " has fewer function libraries than " + giver + ": copy them by FUNCTION DUMP and FUNCTION RESTORE"));
+        anyGiver(giver -> giver.evicts() != taker.evicts())
+                .ifPresent(giver -> add(
+                        WARNING,
+                        "eviction",
+                        taker + " " + eviction(taker) + ", but " + giver + " " + eviction(giver)
+                                + ": set maxmemory and its policy alike"));
+        anyGiver(giver -> Objects.equals(giver.saves(), true) && Objects.equals(taker.saves(), false))
+                .ifPresent(giver -> add(
+                        WARNING,
+                        "persistence",
+                        taker + " saves nothing to disk, but " + giver
+                                + " does: set appendonly or save, or a restart loses the keys"));
+        anyGiver(giver -> giver.number("connected_slaves") > 0 && taker.number("connected_slaves") == 0)
+                .ifPresent(giver ->
+                        add(WARNING, "replica", taker + " has no replica, but " + giver + " has: give it one"));
+        anyGiver(giver -> giver.number("number_of_libraries") > taker.number("number_of_libraries"))
+                .ifPresent(giver -> add(
+                        WARNING,
+                        "functions",
+                        taker + " has fewer function libraries than " + giver
+                                + ": copy them by FUNCTION DUMP and FUNCTION RESTORE"));
     }
 
     private static String eviction(Survey server) {
@@ -176,7 +232,8 @@ final class Checks {
 
     private void keysInTheWay(Survey taker) {
         long doomed = taker.keys().inTheWay();
-        String deletes = "the move deletes " + (taker.keys().isWhole() ? "" : "about ") + Wording.plural(doomed, "key") + " at " + taker;
+        String deletes = "the move deletes " + (taker.keys().isWhole() ? "" : "about ") + Wording.plural(doomed, "key")
+                + " at " + taker;
         if ((doomed > 0 || !taker.keys().isWhole()) && !wasOurs.test(taker.node())) {
             add(RISK, "not-empty", deletes + ", which is new here and not empty: check its address, or empty it");
         } else if (doomed > 0) {

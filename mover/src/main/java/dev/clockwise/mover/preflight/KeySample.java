@@ -105,7 +105,10 @@ final class KeySample {
     long bytesTo(Node taker) {
         String there = MovingKeys.server(taker);
         return Math.round(keysTo(taker) * smallBytes)
-                + big.stream().filter(key -> moving.toServer(key.key()).equals(there)).mapToLong(BigKey::bytes).sum();
+                + big.stream()
+                        .filter(key -> moving.toServer(key.key()).equals(there))
+                        .mapToLong(BigKey::bytes)
+                        .sum();
     }
 
     private long scaled(long seen) {

@@ -52,7 +52,12 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
      * @param options changes how nodes are reached
      * @throws IllegalArgumentException if a node has no Redis address
      */
-    public static Preflight of(TopologySource source, Revision present, Topology after, boolean allKeys, UnaryOperator<NodeOptions> options) {
+    public static Preflight of(
+            TopologySource source,
+            Revision present,
+            Topology after,
+            boolean allKeys,
+            UnaryOperator<NodeOptions> options) {
         MovingKeys moving = MovingKeys.of(present.topology(), after);
         Sides sides = Sides.of(moving);
         Set<String> taking = sides.takers().stream().map(MovingKeys::server).collect(Collectors.toSet());
@@ -80,10 +85,17 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
 
     private static Preflight cost(List<KeySample> samples, List<Node> takers) {
         return new Preflight(
-                samples.stream().flatMapToLong(sample -> takers.stream().mapToLong(sample::keysTo)).sum(),
-                samples.stream().flatMapToLong(sample -> takers.stream().mapToLong(sample::bytesTo)).sum(),
+                samples.stream()
+                        .flatMapToLong(sample -> takers.stream().mapToLong(sample::keysTo))
+                        .sum(),
+                samples.stream()
+                        .flatMapToLong(sample -> takers.stream().mapToLong(sample::bytesTo))
+                        .sum(),
                 samples.stream().allMatch(KeySample::isWhole),
-                samples.stream().flatMap(sample -> sample.big().stream()).sorted(Comparator.comparing(BigKey::copyTime).reversed()).toList(),
+                samples.stream()
+                        .flatMap(sample -> sample.big().stream())
+                        .sorted(Comparator.comparing(BigKey::copyTime).reversed())
+                        .toList(),
                 List.of());
     }
 
@@ -98,12 +110,20 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
         List<Finding> findings = new ArrayList<>();
         int replicas = Math.max(present.topology().replicas(), after.replicas());
         if (replicas > 1) {
-            findings.add(new Finding(Finding.Level.REFUSED, "copies",
-                    "the topology has replicas: " + replicas + ", and a move keeps each key on one node: if no client keeps copies, set replicas: 1 first"));
+            findings.add(
+                    new Finding(
+                            Finding.Level.REFUSED,
+                            "copies",
+                            "the topology has replicas: " + replicas
+                                    + ", and a move keeps each key on one node: if no client keeps copies, set replicas: 1 first"));
         }
         if (present.state() != Revision.State.PLAIN) {
-            findings.add(new Finding(Finding.Level.WARNING, "under-way",
-                    "a move is under way (version " + present.version() + " is " + present.state().word() + "): this one takes its place, and its mover stops if it still runs"));
+            findings.add(new Finding(
+                    Finding.Level.WARNING,
+                    "under-way",
+                    "a move is under way (version " + present.version() + " is "
+                            + present.state().word()
+                            + "): this one takes its place, and its mover stops if it still runs"));
         }
         return findings;
     }
@@ -114,14 +134,23 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 .flatMap(topology -> topology.nodes().stream())
                 .anyMatch(each -> Nodes.place(each).equalsIgnoreCase(server));
         return names.test(present)
-                || source.history(present.version() - RECENT, present.version()).stream().map(HistoryEntry::revision).anyMatch(names);
+                || source.history(present.version() - RECENT, present.version()).stream()
+                        .map(HistoryEntry::revision)
+                        .anyMatch(names);
     }
 
     /** The same with more findings. */
     public Preflight with(List<Finding> more) {
-        return new Preflight(keys, bytes, sawAll, bigKeys, Stream.concat(findings.stream(), more.stream())
-                .sorted(Comparator.comparing(Finding::level).thenComparing(Finding::name).thenComparing(Finding::text))
-                .toList());
+        return new Preflight(
+                keys,
+                bytes,
+                sawAll,
+                bigKeys,
+                Stream.concat(findings.stream(), more.stream())
+                        .sorted(Comparator.comparing(Finding::level)
+                                .thenComparing(Finding::name)
+                                .thenComparing(Finding::text))
+                        .toList());
     }
 
     /** Whether a finding has this level. */
@@ -132,7 +161,8 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
     /** About so long the copy takes on a fast network with idle servers. */
     public Duration copyTime(Throttle throttle) {
         Duration free = bigKeys.stream().map(BigKey::copyTime).reduce(Copied.estimate(keys, bytes), Duration::plus);
-        return Collections.max(List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
+        return Collections.max(
+                List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
     }
 
     private static Duration atRate(long amount, long perSecond) {

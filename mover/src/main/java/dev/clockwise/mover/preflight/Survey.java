@@ -30,7 +30,8 @@ record Survey(
         List<String> strangers,
         KeySample keys) {
 
-    private static final Pattern CLIENT = Pattern.compile(" addr=(\\S+) .* name=(\\S*) .* flags=(\\S+) .* cmd=([^ |]+)");
+    private static final Pattern CLIENT =
+            Pattern.compile(" addr=(\\S+) .* name=(\\S*) .* flags=(\\S+) .* cmd=([^ |]+)");
     private static final Pattern OURS = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
 
     /** The last commands of monitors, Sentinels and subscribers. */
@@ -58,14 +59,16 @@ record Survey(
 
     private static @Nullable Boolean saves(Visit visit, Map<String, String> fields) {
         try {
-            return number(fields, "aof_enabled") == 1 || visit.ask("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
+            return number(fields, "aof_enabled") == 1
+                    || visit.ask("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
         } catch (Stop managedServer) {
             return null;
         }
     }
 
     private static List<String> strangers(String clients) {
-        return CLIENT.matcher(clients).results()
+        return CLIENT.matcher(clients)
+                .results()
                 .filter(client -> !OURS.matcher(client.group(2)).matches())
                 .filter(client -> !client.group(3).matches(".*[SM].*")) // replication
                 .filter(client -> !NO_KEYS.matcher(client.group(4)).matches())
@@ -92,7 +95,9 @@ record Survey(
     }
 
     String version() {
-        return fields.containsKey("valkey_version") ? "Valkey " + text("valkey_version") : "Redis " + text("redis_version");
+        return fields.containsKey("valkey_version")
+                ? "Valkey " + text("valkey_version")
+                : "Redis " + text("redis_version");
     }
 
     /** Whether it surely reads the other's {@code DUMP}. Valkey calls itself Redis 7.2, and has its own format from 9 on. */

@@ -76,9 +76,7 @@ class AuditTest {
     @Test
     void aFenceThatRisesWhileItAsksStopsIt() {
         try (Audit audit = walk(topology)) {
-            assertThat(audit.removal(() -> true, true)
-                            .run(() -> fence(2))
-                            .stopped())
+            assertThat(audit.removal(() -> true, true).run(() -> fence(2)).stopped())
                     .contains("fenced at version 2");
         }
         assertThat(ask("GET " + stray)).contains("old");

@@ -23,8 +23,10 @@ class BigKeysTest extends TwoServers {
         run(atSource, "ZADD zset inf top -inf bottom 1e-300 tiny; EXPIRE list 9000; XGROUP CREATE stream late 2500");
         run(atSource, "XREADGROUP GROUP late bob COUNT 300 STREAMS stream >; XGROUP CREATECONSUMER stream g idle");
         run(atSource, "XCLAIM stream g carl 0 900-1; XTRIM stream MINID 300; XDEL stream 700-1 2600-1 3000-1");
-        assertThat(BigKey.among(nodes.line(from), List.of(command("none", "hash", "wide", "string"))).join())
-                .extracting(BigKey::name).containsExactly("hash", "wide", "string");
+        assertThat(BigKey.among(nodes.line(from), List.of(command("none", "hash", "wide", "string")))
+                        .join())
+                .extracting(BigKey::name)
+                .containsExactly("hash", "wide", "string");
         copier.copy().join();
         copier.compare().join();
         assertEqualServers("stream");
@@ -51,7 +53,9 @@ class BigKeysTest extends TwoServers {
     void aKeyMayChangeBetweenItsPieces(String change) throws IOException {
         times(20_000, "RPUSH l #");
         CompletableFuture<Void> copying = copier.copy();
-        await().pollInterval(Duration.ofMillis(1)).forever().until(() -> number(atTarget, "LLEN l") > 0 || copying.isDone());
+        await().pollInterval(Duration.ofMillis(1))
+                .forever()
+                .until(() -> number(atTarget, "LLEN l") > 0 || copying.isDone());
         run(atSource, change);
         copying.join();
         copier.catchUp().join();

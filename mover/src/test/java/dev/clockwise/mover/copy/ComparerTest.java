@@ -21,7 +21,9 @@ class ComparerTest extends TwoServers {
         copier.copy().join();
         run(atTarget, "SETRANGE string 5 !; HSET hash f3 4; SREM set m3; SADD set other; ZINCRBY zset 0.001 m3");
         run(atTarget, "LMOVE list list LEFT RIGHT; XACK stream g 2-1; DEL k1234; SET extra 1");
-        assertThat(failure(copier.compare())).hasMessageContaining("(differences: 8)").matches(stop -> !stop.isDoubt());
+        assertThat(failure(copier.compare()))
+                .hasMessageContaining("(differences: 8)")
+                .matches(stop -> !stop.isDoubt());
     }
 
     @Test
@@ -35,7 +37,9 @@ class ComparerTest extends TwoServers {
     @Test
     void anotherEncodingIsNoDifference() throws IOException {
         allTypes("", 100);
-        run(atTarget, "CONFIG SET hash-max-ziplist-entries 0; CONFIG SET zset-max-ziplist-entries 0; CONFIG SET rdbcompression no");
+        run(
+                atTarget,
+                "CONFIG SET hash-max-ziplist-entries 0; CONFIG SET zset-max-ziplist-entries 0; CONFIG SET rdbcompression no");
         copier.copy().join();
         assertThat(copier.compare().join()).isEqualTo(new Comparison(6, 6, 6));
     }
@@ -58,13 +62,27 @@ class ComparerTest extends TwoServers {
     }
 
     private void writeDuring(CompletableFuture<?> step, Random random) throws IOException {
-        List<String> writes = List.of("INCR k#", "DEL k#", "EXPIRE k# 9#00", "SET brief# 1 PX #", "SADD s# m", "DEL s#",
-                "SETRANGE @string # y", "HINCRBY @hash f# 1", "SREM @set m#", "SADD @set m#", "ZINCRBY @zset 1 m#",
-                "LMOVE @list @list LEFT RIGHT", "XACK @stream g #-1", "XREADGROUP GROUP g c# COUNT 1 STREAMS @stream >");
+        List<String> writes = List.of(
+                "INCR k#",
+                "DEL k#",
+                "EXPIRE k# 9#00",
+                "SET brief# 1 PX #",
+                "SADD s# m",
+                "DEL s#",
+                "SETRANGE @string # y",
+                "HINCRBY @hash f# 1",
+                "SREM @set m#",
+                "SADD @set m#",
+                "ZINCRBY @zset 1 m#",
+                "LMOVE @list @list LEFT RIGHT",
+                "XACK @stream g #-1",
+                "XREADGROUP GROUP g c# COUNT 1 STREAMS @stream >");
         while (!step.isDone()) {
-            run(atSource, writes.get(random.nextInt(writes.size()))
-                    .replace("#", Integer.toString(1 + random.nextInt(100)))
-                    .replace("@", random.nextInt(20) == 0 ? "big" : ""));
+            run(
+                    atSource,
+                    writes.get(random.nextInt(writes.size()))
+                            .replace("#", Integer.toString(1 + random.nextInt(100)))
+                            .replace("@", random.nextInt(20) == 0 ? "big" : ""));
         }
         step.join();
     }

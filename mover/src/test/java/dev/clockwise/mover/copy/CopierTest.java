@@ -31,7 +31,12 @@ class CopierTest extends TwoServers {
         run(atSource, "EXPIRE string 9000; EXPIRE hash 9000");
         copier.copy().join();
         Comparison comparison = copier.compare().join();
-        assertThat(List.of(comparison.atSource(), comparison.atTarget(), copier.progress().keys(), copier.progress().expectedKeys())).containsOnly(1_014L);
+        assertThat(List.of(
+                        comparison.atSource(),
+                        comparison.atTarget(),
+                        copier.progress().keys(),
+                        copier.progress().expectedKeys()))
+                .containsOnly(1_014L);
         assertThat(copier.progress().latest()).isZero();
         assertEqualServers("stream", "mediumstream");
         for (String key : List.of("string", "hash")) {
@@ -50,7 +55,15 @@ class CopierTest extends TwoServers {
         run(atSource, "APPEND string x; DEL set; RENAME hash list; PERSIST zset; SET new 1; EXPIRE stream 9000");
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
-        assertThat(Sweep.remove(nodes, nodes.line(from), copier.keysAt(from).orElseThrow(), key -> true, Throttle.DEFAULT, count -> {}).join()).isEqualTo(5);
+        assertThat(Sweep.remove(
+                                nodes,
+                                nodes.line(from),
+                                copier.keysAt(from).orElseThrow(),
+                                key -> true,
+                                Throttle.DEFAULT,
+                                count -> {})
+                        .join())
+                .isEqualTo(5);
         assertThat(number(atSource, "DBSIZE")).isZero();
     }
 
@@ -59,8 +72,14 @@ class CopierTest extends TwoServers {
     void changesOfGroupsArriveThoughTrackingDoesNotNameThem(int entries) throws IOException {
         times(entries, "XADD s #-1 f #");
         copier.copy().join();
-        for (String change : List.of("XGROUP CREATE s g 0", "XREADGROUP GROUP g anna COUNT 5 STREAMS s >", "XACK s g 1-1",
-                "XCLAIM s g bob 0 2-1", "XAUTOCLAIM s g carl 0 4", "XGROUP DELCONSUMER s g bob", "XSETID s 9999-0")) {
+        for (String change : List.of(
+                "XGROUP CREATE s g 0",
+                "XREADGROUP GROUP g anna COUNT 5 STREAMS s >",
+                "XACK s g 1-1",
+                "XCLAIM s g bob 0 2-1",
+                "XAUTOCLAIM s g carl 0 4",
+                "XGROUP DELCONSUMER s g bob",
+                "XSETID s 9999-0")) {
             run(atSource, change);
             assertThat(copier.finish().join()).isTrue();
             assertEqualServers("s");
@@ -69,7 +88,8 @@ class CopierTest extends TwoServers {
 
     @Test
     void twoServersExchangeKeysAndLeaveStraysAndFencesAlone() throws IOException {
-        MovingKeys moving = MovingKeys.of(Topology.of(from, to), Topology.of(from.withAddress(to.address()), to.withAddress(from.address())));
+        MovingKeys moving = MovingKeys.of(
+                Topology.of(from, to), Topology.of(from.withAddress(to.address()), to.withAddress(from.address())));
         Copier both = new Copier(nodes, moving, List.of(from, to), List.of(from, to), Throttle.DEFAULT);
         run(atSource, "SET clockwise:fence 0");
         run(atTarget, "SET clockwise:fence 1");
@@ -81,9 +101,13 @@ class CopierTest extends TwoServers {
         assertThat(both.compare().join().atTarget()).isEqualTo(50);
         assertThat(both.finish().join()).isTrue();
         for (int i = 0; i < 50; i++) {
-            assertThat(atTarget.ask("GET k" + i)).isEqualTo(atSource.ask("GET k" + i)).contains(moving.from(word("k" + i)).id());
+            assertThat(atTarget.ask("GET k" + i))
+                    .isEqualTo(atSource.ask("GET k" + i))
+                    .contains(moving.from(word("k" + i)).id());
         }
-        assertThat(Sweep.remove(nodes, nodes.line(from), key -> key.length > 2, Throttle.DEFAULT, count -> {}).join()).isEqualTo(40);
+        assertThat(Sweep.remove(nodes, nodes.line(from), key -> key.length > 2, Throttle.DEFAULT, count -> {})
+                        .join())
+                .isEqualTo(40);
         assertThat(atSource.ask("GET clockwise:fence")).endsWith("0\r\n");
         assertThat(atTarget.ask("GET clockwise:fence")).endsWith("1\r\n");
     }
@@ -122,7 +146,8 @@ class CopierTest extends TwoServers {
     void idleLinesAreKeptAlive() {
         copier.copy().join();
         for (Talk talk : List.of(atSource, atTarget)) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> talk.ask("CLIENT LIST").split("cmd=ping", -1).length == 3);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> talk.ask("CLIENT LIST").split("cmd=ping", -1).length == 3);
         }
     }
 
@@ -154,7 +179,8 @@ class CopierTest extends TwoServers {
 
     @Test
     void batchesFollowThePingWithinLimits() {
-        Budget budget = new Budget(nodes, new Server(nodes.line(from), new Halt()), new Throttle(Duration.ofNanos(300_000), 0, 0));
+        Budget budget = new Budget(
+                nodes, new Server(nodes.line(from), new Halt()), new Throttle(Duration.ofNanos(300_000), 0, 0));
         budget.tookAlone(5_000_000);
         IntStream.range(0, 50).forEach(turn -> budget.tookBehindBatch(5_400_000));
         assertThat(budget.size()).isEqualTo(150);
@@ -166,7 +192,8 @@ class CopierTest extends TwoServers {
     void anExpiryFollowsTheClockOfTheTarget() {
         assertThat(new ClockGap(-3, 2).ahead()).isZero();
         Reading reading = new Reading(new Key(word("k")), "string", 100_000, word("v"), null);
-        assertThat(Target.commands(List.of(reading), new ClockGap(-60_002, -60_000).ahead()).get(0))
+        assertThat(Target.commands(List.of(reading), new ClockGap(-60_002, -60_000).ahead())
+                        .get(0))
                 .isDeepEqualTo(command("SET", "k", "v", "PXAT", 40_000));
     }
 }

@@ -45,7 +45,9 @@ abstract class TwoServers {
     final Talk atTarget = target.connect();
     final Node from = Node.of("s").withAddress("127.0.0.1:" + source.port());
     final Node to = Node.of("t").withAddress("127.0.0.1:" + target.port());
-    final Nodes nodes = Nodes.open(List.of(from, to), 1,
+    final Nodes nodes = Nodes.open(
+            List.of(from, to),
+            1,
             options -> options.withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1)));
     final Copier copier = copier(Throttle.DEFAULT, Long.MAX_VALUE);
 
@@ -61,7 +63,8 @@ abstract class TwoServers {
     }
 
     final Copier copier(Throttle throttle, long memory) {
-        return new Copier(nodes, MovingKeys.of(Topology.of(from), Topology.of(to)), List.of(from), List.of(to), throttle, memory);
+        return new Copier(
+                nodes, MovingKeys.of(Topology.of(from), Topology.of(to)), List.of(from), List.of(to), throttle, memory);
     }
 
     /** Runs commands that are parted by semicolons. */
@@ -86,7 +89,10 @@ abstract class TwoServers {
         times(elements, "ZADD " + prefix + "zset #.1 m#");
         times(elements, "RPUSH " + prefix + "list #");
         times(elements, "XADD " + prefix + "stream #-1 f #");
-        run(atSource, "XGROUP CREATE " + prefix + "stream g 0; XREADGROUP GROUP g anna COUNT " + elements / 2 + " STREAMS " + prefix + "stream >");
+        run(
+                atSource,
+                "XGROUP CREATE " + prefix + "stream g 0; XREADGROUP GROUP g anna COUNT " + elements / 2 + " STREAMS "
+                        + prefix + "stream >");
     }
 
     /** The servers' own digest covers names, values, and whether a key expires. It leaves the groups of streams out. */
@@ -95,7 +101,9 @@ abstract class TwoServers {
         assertThat(atTarget.ask("DEBUG DIGEST")).startsWith("+").isEqualTo(atSource.ask("DEBUG DIGEST"));
         for (String stream : streams) {
             byte[][] read = command("EVAL", CONTENT, 1, stream);
-            assertThat(new String(atTarget.ask(read), UTF_8)).startsWith("*").isEqualTo(new String(atSource.ask(read), UTF_8));
+            assertThat(new String(atTarget.ask(read), UTF_8))
+                    .startsWith("*")
+                    .isEqualTo(new String(atSource.ask(read), UTF_8));
         }
     }
 

@@ -59,7 +59,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MoverTest {
     private static final Duration LONG = Duration.ofMinutes(1);
-    private static final List<String> KEYS = IntStream.range(0, 300).mapToObj(i -> "k" + i).toList();
+    private static final List<String> KEYS =
+            IntStream.range(0, 300).mapToObj(i -> "k" + i).toList();
 
     private final List<RedisServer> servers = new ArrayList<>();
     private final Map<String, Talk> talks = new LinkedHashMap<>();
@@ -158,7 +159,11 @@ class MoverTest {
         Topology slots = two.withRule(SlotsRule.NATIVE);
         Topology swapped = slots.with(a.withAddress(b.address())).with(b.withAddress(a.address()));
         for (Topology next : List.of(
-                two.withRule(ModuloRule.NATIVE), slots, swapped, swapped.with(b.withAddress(c.address())), three.withRule(RendezvousRule.NATIVE))) {
+                two.withRule(ModuloRule.NATIVE),
+                slots,
+                swapped,
+                swapped.with(b.withAddress(c.address())),
+                three.withRule(RendezvousRule.NATIVE))) {
             assertEnds(End.MOVED, move(next));
             assertServes(next);
         }
@@ -177,7 +182,9 @@ class MoverTest {
     @Test
     void oneServerUnderTwoNamesLosesNothing() throws IOException {
         try (FaultProxy alias = FaultProxy.start(servers.get(0).port())) {
-            assertThat(move(two.with(a.withAddress("127.0.0.1:" + alias.port()))).problem()).contains("are one server");
+            assertThat(move(two.with(a.withAddress("127.0.0.1:" + alias.port())))
+                            .problem())
+                    .contains("are one server");
         }
         assertServes(two);
     }
@@ -200,7 +207,9 @@ class MoverTest {
         assertServes(replaced);
 
         ask(b, "SET " + keysOf(two, b).get(0) + " other");
-        assertThat(run(source, Mover::cancel).removed()).as("b has another use now").isZero();
+        assertThat(run(source, Mover::cancel).removed())
+                .as("b has another use now")
+                .isZero();
     }
 
     @Test
@@ -265,7 +274,14 @@ class MoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"COPYING, NOW, 2", "COPYING, LATE, 3", "HOLDING, NOW, 1", "PLAIN, NOW, 1", "PLAIN, LATE, 2", "PLAIN, NEVER, 2"})
+    @CsvSource({
+        "COPYING, NOW, 2",
+        "COPYING, LATE, 3",
+        "HOLDING, NOW, 1",
+        "PLAIN, NOW, 1",
+        "PLAIN, LATE, 2",
+        "PLAIN, NEVER, 2"
+    })
     void aPublishWithoutAnAnswerIsSettled(Revision.State state, UnclearSource.Arrival arrival, int attempts) {
         Outcome outcome = run(new UnclearSource(source, state, arrival), mover -> mover.move(two, three));
         assertThat(assertEnds(End.MOVED, outcome).attempts()).isEqualTo(attempts);
@@ -279,7 +295,8 @@ class MoverTest {
                 Talk earlier = named(2, Nodes.MOVER + "7/0123abcd,version:0");
                 Talk plate = named(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
                 Talk subscriber = named(0, "stopped/0123abcd")) {
-            assertThat(assertEnds(End.MOVED, move(three)).notes()).anyMatch(note -> note.contains("stopped/0123abcd has not followed"));
+            assertThat(assertEnds(End.MOVED, move(three)).notes())
+                    .anyMatch(note -> note.contains("stopped/0123abcd has not followed"));
             assertThat(stopped.isClosed()).isTrue();
             assertThat(earlier.isClosed()).isTrue();
             assertThat(plate.ask("PING") + subscriber.ask("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
@@ -301,7 +318,8 @@ class MoverTest {
             talk.send("CONFIG", "SET", "save", "3600 1");
             talk.read();
         }
-        faults.put(Step.HOLD, mover -> assertThat(ask(c, "INFO persistence")).containsPattern("since_last_save:[01]\r"));
+        faults.put(
+                Step.HOLD, mover -> assertThat(ask(c, "INFO persistence")).containsPattern("since_last_save:[01]\r"));
         assertEnds(End.MOVED, move(three));
     }
 
@@ -310,8 +328,12 @@ class MoverTest {
         try (Router router = Router.connect(source, FleetOptions.of(patient(NodeOptions.of("test"))))) {
             AtomicLong rounds = new AtomicLong();
             Runnable round = () -> {
-                List<CompletableFuture<Value>> replies = commands.stream().map(line -> router.send(Talk.words(line))).toList();
-                assertThat(replies).map(CompletableFuture::join).containsOnly(new Value.Number(rounds.incrementAndGet()));
+                List<CompletableFuture<Value>> replies = commands.stream()
+                        .map(line -> router.send(Talk.words(line)))
+                        .toList();
+                assertThat(replies)
+                        .map(CompletableFuture::join)
+                        .containsOnly(new Value.Number(rounds.incrementAndGet()));
             };
             round.run();
             CompletableFuture<Void> done = CompletableFuture.runAsync(work, task -> new Thread(task).start());
@@ -340,7 +362,9 @@ class MoverTest {
 
     private void publish(Topology topology, String command) {
         Revision now = source.current();
-        source.propose(now.version(), now.then(topology), command).toCompletableFuture().join();
+        source.propose(now.version(), now.then(topology), command)
+                .toCompletableFuture()
+                .join();
     }
 
     private void die(Step step, Topology target) {
@@ -362,7 +386,12 @@ class MoverTest {
                 Optional.ofNullable(faults.remove(step)).ifPresent(fault -> fault.accept(running.get()));
             }
         };
-        try (Mover mover = Mover.open(through, MoveOptions.of("move").withProgress(striking).withPatience(patience).withNodes(MoverTest::patient))) {
+        try (Mover mover = Mover.open(
+                through,
+                MoveOptions.of("move")
+                        .withProgress(striking)
+                        .withPatience(patience)
+                        .withNodes(MoverTest::patient))) {
             running.set(mover);
             return work.apply(mover);
         }
@@ -378,7 +407,11 @@ class MoverTest {
     private void assertServes(Topology topology) {
         assertThat(Leftovers.serves(source.current(), topology)).isTrue();
         for (Node server : three.nodes()) {
-            assertThat(ask(server, "KEYS *").lines().filter(line -> !line.matches("[*$].*|" + Nodes.FENCE)).sorted().toList())
+            assertThat(ask(server, "KEYS *")
+                            .lines()
+                            .filter(line -> !line.matches("[*$].*|" + Nodes.FENCE))
+                            .sorted()
+                            .toList())
                     .as(server.id())
                     .isEqualTo(keysOf(topology, server));
         }
@@ -386,14 +419,18 @@ class MoverTest {
 
     private static List<String> keysOf(Topology topology, Node server) {
         Placement placement = Placement.of(topology);
-        return KEYS.stream().filter(key -> Objects.equals(placement.owner(key).address(), server.address())).sorted().toList();
+        return KEYS.stream()
+                .filter(key -> Objects.equals(placement.owner(key).address(), server.address()))
+                .sorted()
+                .toList();
     }
 
     private String unusedKey(Node from, Node to) {
         MovingKeys moving = MovingKeys.of(two, three);
         return KEYS.stream()
                 .map(key -> "x" + key)
-                .filter(key -> moving.before().owner(key).equals(from) && moving.after().owner(key).equals(to))
+                .filter(key -> moving.before().owner(key).equals(from)
+                        && moving.after().owner(key).equals(to))
                 .findFirst()
                 .orElseThrow();
     }

@@ -40,7 +40,8 @@ final class UnclearSource implements TopologySource {
             return real.propose(expected, next, command, noActiveNode);
         }
         struck = true;
-        Runnable arrive = () -> real.propose(expected, next, command).toCompletableFuture().join();
+        Runnable arrive = () ->
+                real.propose(expected, next, command).toCompletableFuture().join();
         switch (arrival) {
             case NOW -> arrive.run();
             case LATE -> late.add(arrive);

@@ -85,7 +85,8 @@ class PreflightTest {
         assertThat(preflight.sawAll()).isFalse();
         assertThat(preflight.keys()).isEqualTo(5000);
         assertThat(preflight.bytes()).isBetween(5_000_000L, 6_000_000L);
-        assertThat(preflight.copyTime(new Throttle(Duration.ofMillis(1), 100, 0))).hasSeconds(50);
+        assertThat(preflight.copyTime(new Throttle(Duration.ofMillis(1), 100, 0)))
+                .hasSeconds(50);
         assertThat(check(from, "127.0.0.1:" + to.port(), true).sawAll()).isTrue();
         try (Talk talk = to.connect()) {
             assertThat(talk.ask("INFO persistence")).contains("rdb_changes_since_last_save:0");
@@ -107,9 +108,17 @@ class PreflightTest {
         assertThat(told(check(from, "127.0.0.1:1", false))).startsWith("REFUSED no-answer");
         assertThat(told(check(from, "localhost:" + from.port(), false))).startsWith("REFUSED same-server");
         assertThat(told(check(from, server("--replicaof", "127.0.0.1", "1")))).startsWith("REFUSED replica");
-        assertThat(told(check(from, server("--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.take(1).get(0))))).startsWith("REFUSED cluster");
+        assertThat(told(check(
+                        from,
+                        server(
+                                "--cluster-enabled",
+                                "yes",
+                                "--cluster-port",
+                                "" + FreePorts.take(1).get(0)))))
+                .startsWith("REFUSED cluster");
         assertThat(told(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
-                .startsWith("REFUSED rights").contains("forbids CLIENT KILL, RESTORE:");
+                .startsWith("REFUSED rights")
+                .contains("forbids CLIENT KILL, RESTORE:");
         run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
         assertThat(told(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
     }
@@ -120,19 +129,27 @@ class PreflightTest {
         assertThat(told(check(filled(server("--appendonly", "yes"), 4000), small)))
                 .contains("RISK memory", "WARNING eviction", "WARNING persistence");
         assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
-                .startsWith("WARNING memory").hasLineCount(1);
+                .startsWith("WARNING memory")
+                .hasLineCount(1);
     }
 
     @Test
     void aServerOfSomebodyElseIsARisk() throws Exception {
         RedisServer to = filled(server(), 7);
-        try (Talk client = to.connect(); Talk monitor = to.connect(); Talk router = to.connect()) {
+        try (Talk client = to.connect();
+                Talk monitor = to.connect();
+                Talk router = to.connect()) {
             client.ask("GET k1");
             monitor.ask("INFO");
             router.ask("CLIENT SETNAME other/0123abcd,version:1");
             router.ask("GET k1");
             assertThat(told(check(server(), to)))
-                    .contains("RISK not-empty: the move deletes 7 keys", "RISK clients", "routers, 127.0.0.1:" + client.localPort() + " (get):", "RISK routers", "other/0123abcd");
+                    .contains(
+                            "RISK not-empty: the move deletes 7 keys",
+                            "RISK clients",
+                            "routers, 127.0.0.1:" + client.localPort() + " (get):",
+                            "RISK routers",
+                            "other/0123abcd");
         }
     }
 
@@ -147,22 +164,38 @@ class PreflightTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7.0.15, 6.2.11, RISK", "6.2.11, 7.0.15, WARNING", "7.0.15, 7.0.1, ''", "7.4.0, 7.2.4/8.0.1, RISK", "7.2.4/9.0.0, 7.4.0, RISK", "7.0.15, 6.0.9, REFUSED"})
+    @CsvSource({
+        "7.0.15, 6.2.11, RISK",
+        "6.2.11, 7.0.15, WARNING",
+        "7.0.15, 7.0.1, ''",
+        "7.4.0, 7.2.4/8.0.1, RISK",
+        "7.2.4/9.0.0, 7.4.0, RISK",
+        "7.0.15, 6.0.9, REFUSED"
+    })
     void dumpsGoOnlyToTheSameOrANewerVersion(String from, String to, String levels) {
         Node old = Node.of("a").withAddress("from:1");
         Node heir = old.withAddress("to:1");
         MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(heir));
         try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
             KeySample none = new KeySample(new Visit(nodes, old, 0), moving, 0);
-            assertThat(new Checks(Revision.of(Topology.of(old)), List.of(survey(old, from, none)), List.of(survey(heir, to, none)), node -> true)
-                    .run().stream().filter(finding -> finding.name().equals("version"))
-                    .map(finding -> finding.level().name()).findFirst().orElse("")).isEqualTo(levels);
+            assertThat(new Checks(
+                                    Revision.of(Topology.of(old)),
+                                    List.of(survey(old, from, none)),
+                                    List.of(survey(heir, to, none)),
+                                    node -> true)
+                            .run().stream()
+                                    .filter(finding -> finding.name().equals("version"))
+                                    .map(finding -> finding.level().name())
+                                    .findFirst()
+                                    .orElse(""))
+                    .isEqualTo(levels);
         }
     }
 
     /** The version of Valkey follows a slash. */
     private static Survey survey(Node node, String version, KeySample keys) {
-        Map<String, String> fields = new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));
+        Map<String, String> fields =
+                new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));
         if (version.contains("/")) {
             fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
         }

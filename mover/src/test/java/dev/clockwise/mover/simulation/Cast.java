@@ -75,13 +75,19 @@ final class Cast {
         FleetOptions options = FleetOptions.of(program.named(NodeOptions.of("router")));
         RedisRouter router = new RedisRouter(program.source, program, options, FailurePolicy.STAND_IN_LIFE);
         RunningRouter running = new RunningRouter(
-                program, router.fleet(), router.fleet().loops().stream().map(loop -> router.commands(loop, Admission.OPEN)).toList());
+                program,
+                router.fleet(),
+                router.fleet().loops().stream()
+                        .map(loop -> router.commands(loop, Admission.OPEN))
+                        .toList());
         routers.add(running);
         program.end.then(() -> routers.remove(running));
     }
 
     boolean areNodesUp() {
-        return routers.stream().flatMap(router -> router.fleet().statuses().stream()).noneMatch(status -> status.state() == NodeState.DOWN);
+        return routers.stream()
+                .flatMap(router -> router.fleet().statuses().stream())
+                .noneMatch(status -> status.state() == NodeState.DOWN);
     }
 
     void move(Topology target) {

@@ -39,7 +39,8 @@ final class Cues {
     }
 
     void sending(Wire wire, Command command) {
-        take(atCommands, cue -> cue.meant().test(wire, command)).forEach(cue -> cue.work().accept(wire));
+        take(atCommands, cue -> cue.meant().test(wire, command))
+                .forEach(cue -> cue.work().accept(wire));
     }
 
     private static <T> List<T> take(List<T> cues, Predicate<T> due) {

@@ -43,8 +43,10 @@ final class Faults {
         cues.at(world.oneOf(STEPS), mover -> {
             switch (world.below(4)) {
                 case 0 -> atAnyMoment(fault); // a later step, or a later attempt
-                case 1 -> cues.before(
-                        (wire, command) -> wire.program == mover && command.is(Command.RAISE_FENCE), wire -> soon(fault, mover));
+                case 1 ->
+                    cues.before(
+                            (wire, command) -> wire.program == mover && command.is(Command.RAISE_FENCE),
+                            wire -> soon(fault, mover));
                 default -> soon(fault, mover);
             }
         });
@@ -113,18 +115,22 @@ final class Faults {
     /** Connections of routers break behind a write. */
     void lostReply() {
         for (int i = 0; i < 3; i++) {
-            cues.at(world.oneOf(STEPS), mover -> cues.before((wire, command) -> !wire.program.isMover() && command.isWrite(), wire -> {
-                if (world.chance(40)) {
-                    delayRequests(wire, aWhile());
-                }
-                wire.cut();
-            }));
+            cues.at(
+                    world.oneOf(STEPS),
+                    mover -> cues.before((wire, command) -> !wire.program.isMover() && command.isWrite(), wire -> {
+                        if (world.chance(40)) {
+                            delayRequests(wire, aWhile());
+                        }
+                        wire.cut();
+                    }));
         }
     }
 
     /** FLUSHALL reaches the givers before the copy, and a taker after it. */
     void halfAFlush() {
-        List<ModelServer> takers = Sides.of(MovingKeys.of(before, target)).takers().stream().map(cast::server).toList();
+        List<ModelServer> takers = Sides.of(MovingKeys.of(before, target)).takers().stream()
+                .map(cast::server)
+                .toList();
         cues.at(Step.CLEAN, mover -> {
             mover.stallUntil(cues.millis(30, 40));
             cues.before(

@@ -36,7 +36,12 @@ final class KeyHistory {
     }
 
     /** The text is the token of a write, or the reply of READ and POP. In a pipeline a call runs {@code behind} another. */
-    record Call(Kind kind, String text, long start, long end, @Nullable Call behind) {
+    record Call(
+            Kind kind,
+            String text,
+            long start,
+            long end,
+            @Nullable Call behind) {
         Call(Kind kind, String text, long start, long end) {
             this(kind, text, start, end, null);
         }

@@ -37,19 +37,30 @@ final class Keyspace {
         return switch (command.name()) {
             case "GET" -> has(key) ? Resp.text(valueOf(key)) : null;
             case "GETRANGE" -> Resp.text(valueOf(key));
-            case "LRANGE" -> Resp.texts(elements(key).limit(command.number(3) + 1).skip(command.number(2)).toList());
-            case "SET" -> put(key, "string", command.word(2), command.words().contains("PXAT") ? command.number(4) : NEVER);
+            case "LRANGE" ->
+                Resp.texts(elements(key)
+                        .limit(command.number(3) + 1)
+                        .skip(command.number(2))
+                        .toList());
+            case "SET" ->
+                put(key, "string", command.word(2), command.words().contains("PXAT") ? command.number(4) : NEVER);
             case "MSET" -> setAll(command.from(1));
             case "RESTORE" -> restore(command);
             case "APPEND" -> append(key, "string", command.word(2));
             case "RPUSH" -> append(key, "list", String.join("", command.from(2)));
             case "BLPOP" -> pop(key);
-            case "DEL", "UNLINK" -> Resp.number(command.from(1).stream().filter(this::remove).count());
+            case "DEL", "UNLINK" ->
+                Resp.number(command.from(1).stream().filter(this::remove).count());
             case "FLUSHALL" -> flush();
             case "DBSIZE" -> Resp.number(keys.size());
             case "SCAN" -> scan(key);
-            case Command.READ_KEYS -> Resp.array(command.scriptKeys().stream().limit(PAGE).map(each -> read(each, command)).toList());
-            default -> throw new UnsupportedOperationException("the model server lacks the command " + command + ": add it");
+            case Command.READ_KEYS ->
+                Resp.array(command.scriptKeys().stream()
+                        .limit(PAGE)
+                        .map(each -> read(each, command))
+                        .toList());
+            default ->
+                throw new UnsupportedOperationException("the model server lacks the command " + command + ": add it");
         };
     }
 
@@ -112,7 +123,8 @@ final class Keyspace {
 
     private String append(String key, String type, String more) {
         put(key, type, valueOf(key) + more, Math.max(NEVER, find(key).expiry()));
-        return Resp.number(type.equals("list") ? elements(key).count() : valueOf(key).length());
+        return Resp.number(
+                type.equals("list") ? elements(key).count() : valueOf(key).length());
     }
 
     private String pop(String key) {
@@ -129,7 +141,8 @@ final class Keyspace {
 
     /** The cursor is the last key of a page. */
     private String scan(String cursor) {
-        List<String> page = keys.tailMap(cursor, false).keySet().stream().limit(PAGE).toList();
+        List<String> page =
+                keys.tailMap(cursor, false).keySet().stream().limit(PAGE).toList();
         return Resp.array(Resp.text(page.size() < PAGE ? "0" : page.get(PAGE - 1)), Resp.texts(page));
     }
 
@@ -141,8 +154,11 @@ final class Keyspace {
         boolean string = found.type().equals("string");
         long bytes = key.equals(BIG) ? BIG_BYTES : found.value().length();
         if (has(key) && bytes > script.number(script.words().size() - 1)) {
-            return Resp.array(type, expiry, Resp.number(string ? 0 : elements(key).count()), Resp.number(bytes));
+            return Resp.array(
+                    type, expiry, Resp.number(string ? 0 : elements(key).count()), Resp.number(bytes));
         }
-        return string && found.expiry() == NEVER ? Resp.text(found.value()) : Resp.array(type, expiry, Resp.text(found.value()));
+        return string && found.expiry() == NEVER
+                ? Resp.text(found.value())
+                : Resp.array(type, expiry, Resp.text(found.value()));
     }
 }

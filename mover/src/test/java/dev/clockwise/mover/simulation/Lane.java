@@ -30,12 +30,13 @@ final class Lane {
 
     private void carryFirst() {
         Message first = messages.element();
-        first.gate().then(() -> world.after(first.due() - world.nanoTime(), () -> {
-            first.arrival().run();
-            messages.remove();
-            if (!messages.isEmpty()) {
-                carryFirst();
-            }
-        }));
+        first.gate()
+                .then(() -> world.after(first.due() - world.nanoTime(), () -> {
+                    first.arrival().run();
+                    messages.remove();
+                    if (!messages.isEmpty()) {
+                        carryFirst();
+                    }
+                }));
     }
 }

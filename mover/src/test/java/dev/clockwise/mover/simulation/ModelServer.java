@@ -53,8 +53,10 @@ final class ModelServer {
         return switch (command.name()) {
             case "PING" -> Resp.PONG;
             case "INFO" -> Resp.text("run_id:" + runId() + "\r\nrole:master\r\n");
-            case "TIME" -> Resp.texts(List.of(
-                    Long.toString(world.nanoTime() / World.SECONDS), Long.toString(world.nanoTime() % World.SECONDS / World.MICROS)));
+            case "TIME" ->
+                Resp.texts(List.of(
+                        Long.toString(world.nanoTime() / World.SECONDS),
+                        Long.toString(world.nanoTime() % World.SECONDS / World.MICROS)));
             case "COMMAND", "FUNCTION" -> Resp.error("ERR unknown command");
             case Command.RAISE_FENCE -> Resp.text(raiseFence(command.word(4), command.word(5)));
             default -> keys.run(command);

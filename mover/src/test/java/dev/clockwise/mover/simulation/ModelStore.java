@@ -40,14 +40,22 @@ final class ModelStore {
     }
 
     private void publish(String who, String command, Revision next) {
-        world.tell("#", who, "publishes version", next.version(), next.held().isEmpty() ? next.state() : "PAUSING",
-                shown(next.topology()), next.next().map(target -> "-> " + shown(target)).orElse(""));
+        world.tell(
+                "#",
+                who,
+                "publishes version",
+                next.version(),
+                next.held().isEmpty() ? next.state() : "PAUSING",
+                shown(next.topology()),
+                next.next().map(target -> "-> " + shown(target)).orElse(""));
         history.add(new HistoryEntry(Optional.empty(), who, command, next));
         views.forEach(View::notifyLater);
     }
 
     private static List<String> shown(Topology topology) {
-        return topology.nodes().stream().map(node -> node.id() + "@" + node.address()).toList();
+        return topology.nodes().stream()
+                .map(node -> node.id() + "@" + node.address())
+                .toList();
     }
 
     private long latency() {
@@ -99,7 +107,8 @@ final class ModelStore {
 
         /** A proposal may still arrive after its sender has given up. */
         @Override
-        public CompletionStage<Revision> propose(long expected, Revision next, String command, NoActiveNode noActiveNode) {
+        public CompletionStage<Revision> propose(
+                long expected, Revision next, String command, NoActiveNode noActiveNode) {
             CompletableFuture<Revision> answer = withTimeout(() -> sabotage.unclearPublish(program));
             proposals.then(() -> world.after(latency(), () -> {
                 long version = newest().version();
@@ -107,7 +116,10 @@ final class ModelStore {
                     publish(program.toString(), command, version == expected ? next : next.withVersion(version + 1));
                     reply(confirmations, answer::complete);
                 } else {
-                    reply(confirmations, found -> answer.completeExceptionally(new VersionConflictException(name(), expected, found, List.of())));
+                    reply(
+                            confirmations,
+                            found -> answer.completeExceptionally(
+                                    new VersionConflictException(name(), expected, found, List.of())));
                 }
             }));
             return answer;
@@ -137,7 +149,9 @@ final class ModelStore {
             if (!reads.isOpen()) {
                 throw new StoreException(name(), "it is away");
             }
-            return history.stream().filter(entry -> entry.version() >= first && entry.version() <= last).toList();
+            return history.stream()
+                    .filter(entry -> entry.version() >= first && entry.version() <= last)
+                    .toList();
         }
 
         @Override

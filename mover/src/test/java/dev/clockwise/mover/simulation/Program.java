@@ -42,7 +42,9 @@ final class Program implements Environment {
         this.cast = cast;
         this.world = cast.world;
         this.name = name;
-        this.loops = Stream.<EventLoop>generate(() -> new Loop(world, this)).limit(loopCount).toList();
+        this.loops = Stream.<EventLoop>generate(() -> new Loop(world, this))
+                .limit(loopCount)
+                .toList();
         this.clockAheadMillis = world.below(500);
         this.source = cast.store.new View(this, known);
     }
@@ -83,8 +85,15 @@ final class Program implements Environment {
 
     /** The usual options, with a name that is the same in each JVM. */
     NodeOptions named(NodeOptions usual) {
-        return new NodeOptions((isMover() ? Nodes.MOVER : "") + name + "/00000000", usual.connectTimeout(), usual.replyTimeout(),
-                usual.firstBackoff(), usual.longestBackoff(), usual.waiting(), usual.limits(), usual.tls());
+        return new NodeOptions(
+                (isMover() ? Nodes.MOVER : "") + name + "/00000000",
+                usual.connectTimeout(),
+                usual.replyTimeout(),
+                usual.firstBackoff(),
+                usual.longestBackoff(),
+                usual.waiting(),
+                usual.limits(),
+                usual.tls());
     }
 
     @Override

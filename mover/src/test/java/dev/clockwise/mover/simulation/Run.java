@@ -53,7 +53,9 @@ final class Run {
             world.tell("# seed", seed, Plot.of(seed));
             return new Run(world, Plot.of(seed), without).play();
         } catch (RuntimeException e) {
-            throw new AssertionError("the run crashed: replay it with -Dseed=" + seed + (without == null ? "" : " -Dwithout=" + without), e);
+            throw new AssertionError(
+                    "the run crashed: replay it with -Dseed=" + seed + (without == null ? "" : " -Dwithout=" + without),
+                    e);
         }
     }
 
@@ -88,7 +90,10 @@ final class Run {
         cast.cues.clear();
         awaitMovers();
         world.sleep(20 * World.MILLIS);
-        require(world.until(() -> cast.store.newest().deadline().isEmpty(), PATIENCE), Harm.ENDLESS_HOLD, "nobody ends the hold");
+        require(
+                world.until(() -> cast.store.newest().deadline().isEmpty(), PATIENCE),
+                Harm.ENDLESS_HOLD,
+                "nobody ends the hold");
         awaitClients();
         require(world.until(cast::areNodesUp, PATIENCE), Harm.BAD_SERVICE, "a router takes a node for down");
     }
@@ -101,14 +106,23 @@ final class Run {
         awaitMovers();
         awaitClients();
         Revision last = cast.store.newest();
-        require(last.state() == Revision.State.PLAIN && last.topology().nodes().equals(target.nodes()), Harm.BAD_SERVICE, "a move in peace did not switch");
+        require(
+                last.state() == Revision.State.PLAIN && last.topology().nodes().equals(target.nodes()),
+                Harm.BAD_SERVICE,
+                "a move in peace did not switch");
         for (Outcome outcome : cast.outcomes) {
-            require(outcome.end() == Outcome.End.MOVED && outcome.problem() == null, Harm.BAD_SERVICE, outcome.end() + ": " + outcome.problem());
+            require(
+                    outcome.end() == Outcome.End.MOVED && outcome.problem() == null,
+                    Harm.BAD_SERVICE,
+                    outcome.end() + ": " + outcome.problem());
         }
         require(traffic.errors.isEmpty(), Harm.BAD_SERVICE, "errors in a move in peace: " + traffic.errors);
         if (plot == Plot.CALM) {
             for (String key : traffic.keys) {
-                require(cast.servers.stream().allMatch(server -> server == cast.owner(key) || !server.keys.has(key)), Harm.BAD_SERVICE, key + " is left over");
+                require(
+                        cast.servers.stream().allMatch(server -> server == cast.owner(key) || !server.keys.has(key)),
+                        Harm.BAD_SERVICE,
+                        key + " is left over");
             }
         }
     }
@@ -146,7 +160,8 @@ final class Run {
         Topology present = cast.store.newest().topology();
         Topology target = world.chance(40) ? former : anyTopology(world);
         if (plot == Plot.HALF_A_FLUSH && present.nodes().size() > 1) {
-            target = present.minus(world.oneOf(present.nodes()).id()); // FLUSHALL reaches only takers that serve already
+            target =
+                    present.minus(world.oneOf(present.nodes()).id()); // FLUSHALL reaches only takers that serve already
         }
         while (!movesKeys(MovingKeys.of(present, target))) {
             target = anyTopology(world);
@@ -161,7 +176,8 @@ final class Run {
 
     /** Between two of these, nodes join and leave, machines are exchanged, and the rule changes. */
     static Topology anyTopology(World world) {
-        return topology(world.chance(15) ? ModuloRule.NATIVE : RING, 1 + world.below(ALL_NODES), world.chance(15) ? 1 : 0);
+        return topology(
+                world.chance(15) ? ModuloRule.NATIVE : RING, 1 + world.below(ALL_NODES), world.chance(15) ? 1 : 0);
     }
 
     /** {@code members} has one bit for each node. {@code shift} gives each node another server. */

@@ -42,7 +42,10 @@ final class Sabotage {
             earlyLists.put(wire.session, Session.list(wire.server.sessions));
         } else if (off == Rule.SWITCH_LAST && wire.program.isMover() && step != Step.CLEAN && command.isWrite()) {
             copies.computeIfAbsent(wire, first -> new ArrayList<>()).add(command);
-        } else if (off == Rule.PING && step == Step.LAST_COPY && command.is("PING") && wire.session.tracking == Session.Tracking.BCAST) {
+        } else if (off == Rule.PING
+                && step == Step.LAST_COPY
+                && command.is("PING")
+                && wire.session.tracking == Session.Tracking.BCAST) {
             wire.deliver(Resp.PONG);
             return false;
         }
@@ -53,7 +56,9 @@ final class Sabotage {
     String run(Session session, Command command) {
         String reply = off == null ? null : falseReply(off, session, command);
         if (reply == null && HIDDEN_BY_COMPARISON.contains(off) && command.is(Command.READ_KEYS)) {
-            reply = Resp.array(command.scriptKeys().stream().map(key -> cast.owner(key).keys.read(key, command)).toList());
+            reply = Resp.array(command.scriptKeys().stream()
+                    .map(key -> cast.owner(key).keys.read(key, command))
+                    .toList());
         }
         return reply == null ? session.run(command) : reply;
     }
@@ -75,7 +80,10 @@ final class Sabotage {
             case OWN_LOST -> cleaning ? spare(server, command, victim -> victim == program) : null;
             case CLEAN_T -> cleaning && command.isWrite() ? Resp.number(0) : null;
             case STRIKE_FIRST -> strikeLate(session, command);
-            case ABSTTL -> program.isMover() && command.is("SET") ? session.run(new Command(command.words().subList(0, 3))) : null;
+            case ABSTTL ->
+                program.isMover() && command.is("SET")
+                        ? session.run(new Command(command.words().subList(0, 3)))
+                        : null;
             case FENCE_S -> sealing ? skipFence(command) : null;
             case KILL_S -> sealing ? spare(server, command, victim -> true) : null;
             case LIST_AFTER -> command.is("CLIENT LIST") ? earlyLists.remove(session) : null;
@@ -97,7 +105,9 @@ final class Sabotage {
     }
 
     private static @Nullable String spare(ModelServer server, Command command, Predicate<Program> spared) {
-        return command.is("CLIENT KILL") && server.sessions.stream().anyMatch(each -> each.isMeantBy(command) && spared.test(each.wire.program))
+        return command.is("CLIENT KILL")
+                        && server.sessions.stream()
+                                .anyMatch(each -> each.isMeantBy(command) && spared.test(each.wire.program))
                 ? Resp.number(1)
                 : null;
     }
@@ -119,7 +129,8 @@ final class Sabotage {
 
     private @Nullable String actUnderNewest(Session session, Command command) {
         if (command.is("CLIENT SETNAME")) {
-            session.name = command.word(2).replaceFirst("\\d+$", Long.toString(cast.store.newest().version()));
+            session.name = command.word(2)
+                    .replaceFirst("\\d+$", Long.toString(cast.store.newest().version()));
             return Resp.OK;
         }
         return passFence(session.wire.server, command);
@@ -162,7 +173,9 @@ final class Sabotage {
         if (off == Rule.HOLD && program.toString().startsWith("router") && real.state() == Revision.State.HOLDING) {
             return real.thenCopying(real.next().orElseThrow()).withVersion(real.version());
         }
-        return off == Rule.CLEAN_PLAIN && program.toString().startsWith("remover") ? Revision.of(real.version(), real.topology()) : real;
+        return off == Rule.CLEAN_PLAIN && program.toString().startsWith("remover")
+                ? Revision.of(real.version(), real.topology())
+                : real;
     }
 
     /** Whether the store takes a proposal. */
@@ -177,7 +190,8 @@ final class Sabotage {
     void unclearPublish(Program program) {
         if (off == Rule.SWITCH_LAST && program.step == Step.SWITCH) {
             for (Wire wire : program.wires) {
-                copies.getOrDefault(wire, List.of()).forEach(command -> wire.up.send(() -> wire.session.receive(command)));
+                copies.getOrDefault(wire, List.of())
+                        .forEach(command -> wire.up.send(() -> wire.session.receive(command)));
             }
         }
     }

@@ -91,9 +91,13 @@ final class Session {
             case "CLIENT INFO" -> list(List.of(this));
             case "CLIENT LIST" -> list(server.sessions);
             case "CLIENT KILL" -> toEach(other -> other.isMeantBy(command), Session::end);
-            case "CLIENT UNBLOCK" -> toEach(
-                    other -> other.id == command.number(2) && other.blocked != null,
-                    other -> other.unblock(command.words().contains("ERROR") ? Resp.error("UNBLOCKED client unblocked via CLIENT UNBLOCK") : NO_ARRAY));
+            case "CLIENT UNBLOCK" ->
+                toEach(
+                        other -> other.id == command.number(2) && other.blocked != null,
+                        other -> other.unblock(
+                                command.words().contains("ERROR")
+                                        ? Resp.error("UNBLOCKED client unblocked via CLIENT UNBLOCK")
+                                        : NO_ARRAY));
             case "WATCH" -> ok(() -> watched.addAll(command.from(1)));
             case "MULTI" -> ok(() -> transaction = new ArrayList<>());
             case "UNWATCH", "DISCARD" -> ok(this::forgetTransaction);

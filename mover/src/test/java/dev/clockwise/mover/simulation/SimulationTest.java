@@ -28,7 +28,9 @@ class SimulationTest {
     }
 
     private static void assertHarmless(long seed) {
-        assertThat(Run.of(seed, null, null)).as("replay it with -Dseed=%d", seed).isEmpty();
+        assertThat(Run.of(seed, null, null))
+                .as("replay it with -Dseed=%d", seed)
+                .isEmpty();
     }
 
     @Test
@@ -51,7 +53,9 @@ class SimulationTest {
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void eachRuleIsNeeded(Rule rule) {
         Harm expected = rule == Rule.ABANDON ? Harm.ENDLESS_HOLD : Harm.WRONG_VALUE;
-        assertThat(seedsOf(rule.plot).anyMatch(seed -> Run.of(seed, rule, null).stream().anyMatch(found -> found.harm() == expected)))
+        assertThat(seedsOf(rule.plot)
+                        .anyMatch(
+                                seed -> Run.of(seed, rule, null).stream().anyMatch(found -> found.harm() == expected)))
                 .as("some seed of %s shows %s without %s", rule.plot, expected, rule)
                 .isTrue();
     }
@@ -63,7 +67,13 @@ class SimulationTest {
     void anotherJvmWritesTheSameTraces(@TempDir Path folder) throws IOException, InterruptedException {
         Path file = folder.resolve("traces.txt");
         Path log = folder.resolve("log.txt");
-        Process other = new ProcessBuilder(otherJava().toString(), "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), SimulationTest.class.getName(), file.toString())
+        Process other = new ProcessBuilder(
+                        otherJava().toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SimulationTest.class.getName(),
+                        file.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -108,7 +118,10 @@ class SimulationTest {
         Path file = Path.of("target", "simulation.txt").toAbsolutePath();
         StringBuilder trace = new StringBuilder();
         try {
-            assertThat(Run.of(Long.parseLong(System.getProperty("seed")), without == null ? null : Rule.valueOf(without), trace))
+            assertThat(Run.of(
+                            Long.parseLong(System.getProperty("seed")),
+                            without == null ? null : Rule.valueOf(without),
+                            trace))
                     .as("the trace is in %s", file)
                     .isEmpty();
         } finally {

@@ -61,7 +61,8 @@ final class Traffic {
     /** Some commands on hot keys, within the next milliseconds. */
     void burst() {
         for (int i = 0; i < 4; i++) {
-            world.after(world.below(6000) * World.MICROS, () -> visit(world.oneOf(routers), world.oneOf(hot), Visit::any));
+            world.after(
+                    world.below(6000) * World.MICROS, () -> visit(world.oneOf(routers), world.oneOf(hot), Visit::any));
         }
     }
 
@@ -176,7 +177,12 @@ final class Traffic {
                 if (reply instanceof Value.Nothing) {
                     ran(Kind.READ, "");
                 } else {
-                    wrote(Kind.POP, reply instanceof Value.Values pair ? pair.values().get(1).toString() : "", reply);
+                    wrote(
+                            Kind.POP,
+                            reply instanceof Value.Values pair
+                                    ? pair.values().get(1).toString()
+                                    : "",
+                            reply);
                 }
             });
         }
@@ -221,7 +227,8 @@ final class Traffic {
         private void wrote(Kind kind, String text, Value reply) {
             if (!failed(reply)) {
                 ran(kind, text);
-            } else if (reply.toString().startsWith("OUTCOMEUNKNOWN") || reply.toString().startsWith("CLOSED")) {
+            } else if (reply.toString().startsWith("OUTCOMEUNKNOWN")
+                    || reply.toString().startsWith("CLOSED")) {
                 note(key, new Call(kind, text, start, KeyHistory.UNKNOWN));
             }
         }

@@ -85,7 +85,8 @@ final class World implements Ticker, AutoCloseable {
         if (trace != null) {
             trace.append(String.format(Locale.ROOT, "%10.3f", (double) now / MILLIS));
             for (Object part : parts) {
-                trace.append(' ').append(part.toString().replaceAll("\\p{Cntrl}+", " ").strip());
+                trace.append(' ')
+                        .append(part.toString().replaceAll("\\p{Cntrl}+", " ").strip());
             }
             trace.append('\n');
         }

@@ -75,7 +75,9 @@ final class SubscriberConnection implements PushListener {
         }
         try {
             if (message != null && message.isDropped()) {
-                hub.missed(connection.node(), topics.stream().filter(message::wasOf).toList());
+                hub.missed(
+                        connection.node(),
+                        topics.stream().filter(message::wasOf).toList());
             } else if (message != null) {
                 hub.received(this, message, bytes);
             }

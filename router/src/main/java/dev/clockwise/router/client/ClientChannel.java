@@ -1,6 +1,5 @@
 package dev.clockwise.router.client;
 
-import io.netty.handler.ssl.SslHandler;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Outgoing;
 import io.netty.buffer.ByteBuf;
@@ -12,6 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.SocketAddress;

@@ -1,6 +1,5 @@
 package dev.clockwise.router.client;
 
-import io.netty.buffer.ByteBufAllocator;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
@@ -8,6 +7,7 @@ import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -71,7 +71,8 @@ public final class JoinedReply {
             reply.release();
         } else if (reply != null) {
             // The parts of the largest reply must leave room for their copy.
-            ByteBuf kept = Pieces.tight(session.admit(reply), session.loop().memory().backlog() / replies.length);
+            ByteBuf kept =
+                    Pieces.tight(session.admit(reply), session.loop().memory().backlog() / replies.length);
             replies[number] = kept;
             held += Pieces.weight(kept);
             session.holdPart(Pieces.weight(kept));

@@ -1,9 +1,9 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.node.Memory;
-import java.util.Objects;
 import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

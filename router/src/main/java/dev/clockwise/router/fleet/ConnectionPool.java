@@ -1,11 +1,11 @@
 package dev.clockwise.router.fleet;
 
-import java.util.LinkedHashMap;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeProtocol;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 

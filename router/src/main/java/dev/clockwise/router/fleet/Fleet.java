@@ -71,10 +71,11 @@ public final class Fleet implements AutoCloseable {
         checks = new HealthChecks(loops.values().iterator().next(), state, options.checks());
         accepted = state.table();
         waits.changed(accepted, loops().get(0));
-        HoldDeadline deadline = new HoldDeadline(source, environment, loops().get(0), options.nodes().replyTimeout(), version -> {
-            state.overdue(version);
-            wakeLoops();
-        });
+        HoldDeadline deadline = new HoldDeadline(
+                source, environment, loops().get(0), options.nodes().replyTimeout(), version -> {
+                    state.overdue(version);
+                    wakeLoops();
+                });
         loops().get(0).watch(deadline);
         loops().get(0).loop().execute(() -> deadline.changed(state.table()));
         subscription = source.watch(new Updates());

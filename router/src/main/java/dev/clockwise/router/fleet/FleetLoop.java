@@ -1,7 +1,5 @@
 package dev.clockwise.router.fleet;
 
-import io.netty.buffer.ByteBuf;
-import dev.clockwise.router.node.Versions;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
@@ -14,6 +12,8 @@ import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeObserver;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.NodeProtocol;
+import dev.clockwise.router.node.Versions;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;

@@ -1,16 +1,17 @@
 package dev.clockwise.router.fleet;
 
-import java.util.function.LongConsumer;
-import java.time.Instant;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.topology.TopologySource;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
 import dev.clockwise.topology.document.Revision;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Ends a move whose hold is past its deadline: its mover is probably dead. If that fails, commands stop waiting.
  *
@@ -69,7 +70,8 @@ final class HoldDeadline implements TableWatcher {
     }
 
     private Duration timeLeft(RoutingTable table) {
-        Duration left = Duration.between(environment.now(), table.revision().deadline().orElseThrow());
+        Duration left =
+                Duration.between(environment.now(), table.revision().deadline().orElseThrow());
         Duration longest = table.isSwitching() ? LONGEST_SWITCH : LONGEST_COPY;
         if (left.compareTo(SHORTEST) < 0) {
             return SHORTEST;

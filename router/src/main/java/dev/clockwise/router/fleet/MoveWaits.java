@@ -1,9 +1,10 @@
 package dev.clockwise.router.fleet;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.concurrent.TimeUnit;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** Measures how long commands wait in this router for a move, and logs it after each move. Safe for any thread. */
 public final class MoveWaits {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);

@@ -1,14 +1,14 @@
 package dev.clockwise.router.fleet;
 
-import java.util.stream.Stream;
-import dev.clockwise.router.node.Endpoint;
-import org.jspecify.annotations.Nullable;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a router knows of a topology: where keys belong, and who serves them. A command is planned by one table from its
@@ -66,7 +66,9 @@ public final class RoutingTable {
     /** The table of a later document. It shares the placements that are built already. */
     RoutingTable then(Revision later) {
         Placement now = placed(later.topology());
-        MovingKeys keys = later.next().isEmpty() ? null : MovingKeys.of(now, placed(later.next().get()));
+        MovingKeys keys = later.next().isEmpty()
+                ? null
+                : MovingKeys.of(now, placed(later.next().get()));
         return new RoutingTable(later, now, keys, Set.of(), Set.of(), false);
     }
 
@@ -83,7 +85,8 @@ public final class RoutingTable {
         Topology after = moving.after().topology();
         return later.next().isEmpty()
                 ? isSame(after, later.topology()) || isSame(topology, later.topology())
-                : isSame(topology, later.topology()) && isSame(after, later.next().get());
+                : isSame(topology, later.topology())
+                        && isSame(after, later.next().get());
     }
 
     private static boolean isSame(Topology one, Topology other) {
@@ -132,7 +135,8 @@ public final class RoutingTable {
 
     /** Whether this node is a member at this address, now or after the move. */
     boolean has(Endpoint endpoint) {
-        return endpoint.isIn(topology) || (moving != null && endpoint.isIn(moving.after().topology()));
+        return endpoint.isIn(topology)
+                || (moving != null && endpoint.isIn(moving.after().topology()));
     }
 
     /** Whether commands may go to this node: it owns keys, or will after the move. */

@@ -1,10 +1,7 @@
 package dev.clockwise.router.node;
 
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,7 +11,10 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +74,7 @@ public final class Dialer {
         CompletableFuture<Long> version =
                 shared.source().readNewest().toCompletableFuture().thenApply(Revision::version);
         Duration patience = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
-        Future<?> timer = loop.schedule(
-                () -> version.cancel(false), patience.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> timer = loop.schedule(() -> version.cancel(false), patience.toNanos(), TimeUnit.NANOSECONDS);
         return version.whenCompleteAsync((found, problem) -> timer.cancel(false), loop);
     }
 

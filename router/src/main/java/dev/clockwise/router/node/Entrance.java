@@ -64,7 +64,8 @@ final class Entrance implements Greeting {
                 refused("it is fenced at version " + fence + ", and the source has version " + stored
                         + " only: publish the newest topology there with version " + fence + " or more");
             } else {
-                long patience = problem == null ? 2 * dialer.options().connectTimeout().toNanos() : 0;
+                long patience =
+                        problem == null ? 2 * dialer.options().connectTimeout().toNanos() : 0;
                 awaitTable(fence, dialer.loop().ticker().nanoTime() + patience);
             }
         });

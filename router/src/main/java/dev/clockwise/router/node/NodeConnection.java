@@ -434,14 +434,15 @@ public final class NodeConnection {
     }
 
     private void reconnectLater() {
-        reconnect = dialer.loop().schedule(
-                () -> {
-                    if (state == State.DOWN) {
-                        open();
-                    }
-                },
-                dialer.backoffNanos(failures),
-                TimeUnit.NANOSECONDS);
+        reconnect = dialer.loop()
+                .schedule(
+                        () -> {
+                            if (state == State.DOWN) {
+                                open();
+                            }
+                        },
+                        dialer.backoffNanos(failures),
+                        TimeUnit.NANOSECONDS);
     }
 
     void resume() {

@@ -1,6 +1,5 @@
 package dev.clockwise.router.protocol;
 
-import java.util.function.Consumer;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
@@ -14,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
 /** Sends a command of the router's own to a node, and parses the reply. Used in the connection's event loop. */
 public final class Ask {

@@ -87,14 +87,18 @@ public final class Fence {
      * @return the fence after the call, which is higher if somebody has published since
      */
     public static CompletableFuture<Long> raise(NodeConnection connection, long version) {
-        return connection.connectNow().thenCompose(greeted -> new Raising(
-                        words -> Ask.send(connection, words), connection::storedVersion, connection.runId())
-                .to(version));
+        return connection
+                .connectNow()
+                .thenCompose(greeted -> new Raising(
+                                words -> Ask.send(connection, words), connection::storedVersion, connection.runId())
+                        .to(version));
     }
 
     /** What is needed to raise the fence of one server. */
     record Raising(
-            Function<String[], CompletableFuture<Value>> server, Supplier<CompletableFuture<Long>> store, String runId) {
+            Function<String[], CompletableFuture<Value>> server,
+            Supplier<CompletableFuture<Long>> store,
+            String runId) {
 
         CompletableFuture<Long> to(long version) {
             return to(version, "", MOST_CLAIMS);

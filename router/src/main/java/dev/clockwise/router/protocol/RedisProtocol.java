@@ -1,9 +1,9 @@
 package dev.clockwise.router.protocol;
 
-import dev.clockwise.router.node.Greeting;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.ConnectionId;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Greeting;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeProtocol;
 import dev.clockwise.router.node.OwnCall;

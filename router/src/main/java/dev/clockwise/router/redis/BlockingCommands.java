@@ -1,6 +1,5 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.route.HeldException;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
@@ -13,6 +12,7 @@ import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
@@ -81,7 +81,10 @@ final class BlockingCommands {
     private void send(RoutingTable table, Command command, Request request) {
         Node node = planner.blockingNode(table, command.spec(), request);
         Wait wait = new Wait(
-                command, request, table.version(), loop.pool().borrow(node, command.client().protocol()));
+                command,
+                request,
+                table.version(),
+                loop.pool().borrow(node, command.client().protocol()));
         waits.put(command.client(), wait);
         if (command.spec().name().equals("xread")) {
             StreamEnds.note(wait.connection, command.words(), wait.keys);
@@ -156,7 +159,9 @@ final class BlockingCommands {
             Node node = wait.connection.node();
             boolean needsName = now.isMoving() && wait.version < now.version();
             if (!wait.recalled
-                    && (needsName || !wait.keys.stream().allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY)))) {
+                    && (needsName
+                            || !wait.keys.stream()
+                                    .allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY)))) {
                 wait.recalled = true;
                 moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>())
                         .add(wait);
@@ -236,7 +241,8 @@ final class BlockingCommands {
             waits.remove(command.client());
             ended = true;
             // A late UNBLOCK must not hit the connection's next user.
-            CompletableFuture<?> free = unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
+            CompletableFuture<?> free =
+                    unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
             if (recalled
                     && connection.protocol().isError(reply)
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {

@@ -1,17 +1,18 @@
 package dev.clockwise.router.redis;
 
-import java.util.LinkedHashMap;
-import java.util.List;
+import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MoveWaits;
-import dev.clockwise.router.route.RefusedException;
-import java.util.Map;
-import dev.clockwise.router.node.Pieces;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.wire.resp.Request;
+import dev.clockwise.router.node.Pieces;
 import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.resp.Request;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+
 /**
  * The commands that wait for the next table. A client has at most one here, and nothing behind it is read. So its order is
  * kept, it holds little memory, and no other client waits. Used in one event loop.
@@ -19,7 +20,8 @@ import java.util.function.Consumer;
 final class HeldCommands {
 
     /** {@code again} serves the request. It may throw what the planner throws. */
-    private record Held(Request request, PendingReply pending, Consumer<RoutingTable> again, long since, boolean forMove) {}
+    private record Held(
+            Request request, PendingReply pending, Consumer<RoutingTable> again, long since, boolean forMove) {}
 
     private final FleetLoop loop;
     private final MoveWaits waits;
@@ -33,7 +35,12 @@ final class HeldCommands {
     }
 
     /** Keeps a request that could not be served by this table. The caller still releases its own reference. */
-    void add(RedisClient client, RoutingTable table, Request request, PendingReply pending, Consumer<RoutingTable> again) {
+    void add(
+            RedisClient client,
+            RoutingTable table,
+            Request request,
+            PendingReply pending,
+            Consumer<RoutingTable> again) {
         if (!client.isClosed()) {
             request.frame().retain();
             held.put(client, new Held(request, pending, again, loop.nanoTime(), table.holds()));

@@ -1,18 +1,19 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.wire.resp.ValueParser;
 import dev.clockwise.router.client.JoinedReply;
-import java.util.stream.IntStream;
-import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.route.Plan;
-import dev.clockwise.router.protocol.Fence;
-import java.util.regex.Pattern;
-import dev.clockwise.router.protocol.Ask;
-import dev.clockwise.wire.resp.Value;
-import java.util.Arrays;
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
 /** DBSIZE and INFO. They do not count the fence, so each node is also asked whether it has one. Stateless. */
 final class KeyCounts {
     private static final Pattern KEYSPACE = Pattern.compile("(?m)^db0:keys=(\\d+)(.*\\R?)");

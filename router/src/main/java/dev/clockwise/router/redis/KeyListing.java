@@ -1,10 +1,9 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Call;
@@ -12,6 +11,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -99,9 +99,11 @@ final class KeyListing {
     private int firstNumber(RoutingTable table) {
         if (numbered != table.version()) {
             numbered = table.version();
-            String servers = table.topology().epoch() + " " + table.active().stream().map(MovingKeys::server).toList();
+            String servers = table.topology().epoch() + " "
+                    + table.active().stream().map(MovingKeys::server).toList();
             long digest = Revision.digest(Ask.bytes(servers));
-            firstNumber = 1 + Math.floorMod(digest, (1 << NODE_BITS) - table.active().size());
+            firstNumber =
+                    1 + Math.floorMod(digest, (1 << NODE_BITS) - table.active().size());
         }
         return firstNumber;
     }

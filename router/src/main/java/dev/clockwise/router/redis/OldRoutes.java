@@ -1,12 +1,12 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.command.CommandKind;
@@ -44,9 +44,12 @@ record OldRoutes(Planner planner, LearnedCommands learned) implements FleetLoop.
         KeyPolicy.Use use = spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.STAY;
         return switch (spec.treatment()) {
             case EVERY, SCAN -> false;
-            case CHANNEL -> Endpoint.of(Planner.channelOwner(table, keys.get(0))).equals(Endpoint.of(node));
+            case CHANNEL ->
+                Endpoint.of(Planner.channelOwner(table, keys.get(0))).equals(Endpoint.of(node));
             default ->
-                keys.isEmpty() ? !spec.isScript() : keys.stream().allMatch(key -> planner.serves(table, node, key, use));
+                keys.isEmpty()
+                        ? !spec.isScript()
+                        : keys.stream().allMatch(key -> planner.serves(table, node, key, use));
         };
     }
 }

@@ -1,7 +1,5 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.fleet.MoveWaits;
-import dev.clockwise.router.route.HeldException;
 import dev.clockwise.Node;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.Clients;
@@ -10,10 +8,12 @@ import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;

@@ -1,6 +1,5 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.route.Holds;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
@@ -9,6 +8,7 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.StandIns;
@@ -44,7 +44,13 @@ public final class RedisRouter implements AutoCloseable {
     /** Makes the part that serves the clients of one event loop. */
     public RedisCommands commands(FleetLoop loop, Admission admission) {
         return new RedisCommands(
-                loop, new Planner(loop, policy, admission.together()), learned, scripts, clients, admission, fleet.waits());
+                loop,
+                new Planner(loop, policy, admission.together()),
+                learned,
+                scripts,
+                clients,
+                admission,
+                fleet.waits());
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */

@@ -1,8 +1,5 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.wire.resp.Request;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -10,8 +7,11 @@ import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -66,10 +66,11 @@ final class Scripts implements TableWatcher {
         }
         for (Node node : table.joining()) {
             // The client's reply does not depend on a node that serves nothing yet.
-            client.to(node).send(new OwnCall(
-                    request.frame().retainedDuplicate(),
-                    reply -> {},
-                    failure -> loop.after(RETRY_NANOS, () -> carryUntilDone(table, node))));
+            client.to(node)
+                    .send(new OwnCall(
+                            request.frame().retainedDuplicate(),
+                            reply -> {},
+                            failure -> loop.after(RETRY_NANOS, () -> carryUntilDone(table, node))));
         }
     }
 
@@ -116,7 +117,9 @@ final class Scripts implements TableWatcher {
     }
 
     private List<Node> joining(RoutingTable next) {
-        return next.activeOrJoining().stream().filter(node -> !needsScripts(node)).toList();
+        return next.activeOrJoining().stream()
+                .filter(node -> !needsScripts(node))
+                .toList();
     }
 
     private boolean needsScripts(Node node) {

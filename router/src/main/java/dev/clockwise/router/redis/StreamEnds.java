@@ -1,10 +1,11 @@
 package dev.clockwise.router.redis;
 
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import dev.clockwise.wire.resp.Value;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.wire.resp.Value;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
 /** The id {@code $} of XREAD means "from now on". If the command is sent again, it must mean the same moment. Stateless. */
 final class StreamEnds {
     private StreamEnds() {}
@@ -28,6 +29,9 @@ final class StreamEnds {
     }
 
     private static byte[] id(List<Value> entries) {
-        return Ask.bytes(entries.isEmpty() ? "0-0" : ((Value.Values) entries.get(0)).values().get(0).toString());
+        return Ask.bytes(
+                entries.isEmpty()
+                        ? "0-0"
+                        : ((Value.Values) entries.get(0)).values().get(0).toString());
     }
 }

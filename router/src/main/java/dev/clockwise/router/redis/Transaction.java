@@ -1,17 +1,16 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.fleet.FleetLoop;
-import java.util.concurrent.CompletableFuture;
-import dev.clockwise.router.route.HeldException;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.protocol.Ask;
+import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,8 @@ final class Transaction {
 
     private static final String DISCARDED = "EXECABORT Transaction discarded because of previous errors.";
 
-    private record Queued(@SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
+    private record Queued(
+            @SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
 
     private final RedisClient client;
     private final Planner planner;
@@ -221,8 +222,7 @@ final class Transaction {
         }
         NodeConnection to = pinned;
         if (!to.isReady() && !to.isClosed()) {
-            CompletableFuture<?> unused =
-                    to.connectNow().thenRunAsync(() -> held.resume(client), loop.loop());
+            CompletableFuture<?> unused = to.connectNow().thenRunAsync(() -> held.resume(client), loop.loop());
             throw new HeldException();
         }
         return to;
@@ -255,14 +255,19 @@ final class Transaction {
     /** Sends all from MULTI to EXEC. */
     private void send(NodeConnection to, PendingReply pending) {
         List<Queued> commands = queued;
-        Exec exec = new Exec(to, pending, !switched, commands.stream().anyMatch(each -> each.spec().isScript()));
+        Exec exec = new Exec(
+                to,
+                pending,
+                !switched,
+                commands.stream().anyMatch(each -> each.spec().isScript()));
         pinned = null;
         reset();
         client.count(); // from here on the connection holds the commands
         client.awaitReplies();
         exec.sendBefore(Ask.frame("MULTI"), CommandKind.KEYLESS);
         for (Queued command : commands) {
-            exec.sendBefore(Unpooled.wrappedBuffer(command.frame()), command.spec().kind());
+            exec.sendBefore(
+                    Unpooled.wrappedBuffer(command.frame()), command.spec().kind());
         }
         client.send(to, exec.countedAs(CommandKind.KEYLESS));
     }
@@ -295,7 +300,8 @@ final class Transaction {
                     frame,
                     reply -> {
                         if (to.protocol().isError(reply)) {
-                            note(Failure.shown(reply.toString(StandardCharsets.UTF_8).substring(1)));
+                            note(Failure.shown(
+                                    reply.toString(StandardCharsets.UTF_8).substring(1)));
                         }
                         begun |= cause.isEmpty();
                     },
@@ -319,7 +325,8 @@ final class Transaction {
                 reply.release();
                 pending.error(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
                         + "), so the commands may have been done one by one: allow MULTI there");
-            } else if (!cause.isEmpty() && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
+            } else if (!cause.isEmpty()
+                    && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
                 reply.release();
                 pending.error(DISCARDED + " " + cause);
             } else {

@@ -2,6 +2,7 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.RoutingTable;
+
 /**
  * The key policy for moves. During the switch all commands on moving keys wait: reads too, because another router may have
  * switched already. While a big key is copied, only its writes wait. Safe for any thread.

@@ -1,12 +1,9 @@
 package dev.clockwise.router.route;
 
-import dev.clockwise.router.fleet.FleetLoop;
-import org.slf4j.LoggerFactory;
-import dev.clockwise.router.fleet.MovingKeys;
-import org.slf4j.Logger;
-import dev.clockwise.router.fleet.RoutingTable;
-import java.util.LinkedHashMap;
 import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.Ask;
@@ -18,10 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which keys of one node that is out were written at others. Remembers at most {@value #MOST_KEYS} keys of together

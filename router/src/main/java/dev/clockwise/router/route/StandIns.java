@@ -1,14 +1,13 @@
 package dev.clockwise.router.route;
 
-import java.util.concurrent.atomic.AtomicReference;
-import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.Readmission;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.Ask;
 import io.netty.util.concurrent.Ticker;
@@ -20,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -223,9 +223,7 @@ public final class StandIns implements KeyPolicy, Readmission {
     /** Forgets at these stand-ins what was written for a node, then at those that were out or wrote meanwhile. */
     private CompletableFuture<Void> forgetAtStandIns(Fleet fleet, StandInWrites writes, List<Node> standIns) {
         FleetLoop first = fleet.loops().get(0);
-        return Stages.all(standIns.stream()
-                        .map(at -> writes.forget(first, at))
-                        .toList())
+        return Stages.all(standIns.stream().map(at -> writes.forget(first, at)).toList())
                 .thenComposeAsync(done -> forgetWhereItWasOut(fleet, writes, standIns), first.loop());
     }
 

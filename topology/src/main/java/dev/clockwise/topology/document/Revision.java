@@ -21,7 +21,12 @@ import java.util.zip.CRC32;
  * @param held the {@linkplain #digest digests} of big keys whose writes must wait while they are copied; sorted
  */
 public record Revision(
-        long version, Topology topology, State state, Optional<Topology> next, Optional<Instant> deadline, List<Long> held) {
+        long version,
+        Topology topology,
+        State state,
+        Optional<Topology> next,
+        Optional<Instant> deadline,
+        List<Long> held) {
 
     /** How far a move has come. */
     public enum State {

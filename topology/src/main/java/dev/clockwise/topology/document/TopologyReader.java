@@ -27,8 +27,8 @@ final class TopologyReader {
     static final int VERSION = 1;
 
     private static final String OWNER = "a topology document";
-    static final List<String> FIELDS =
-            List.of("clockwise", "version", "epoch", "placement", "replicas", "nodes", "state", "next", "deadline", "held");
+    static final List<String> FIELDS = List.of(
+            "clockwise", "version", "epoch", "placement", "replicas", "nodes", "state", "next", "deadline", "held");
     private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "nodes");
 
     private final ValueReader values;

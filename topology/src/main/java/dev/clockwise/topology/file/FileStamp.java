@@ -1,12 +1,12 @@
 package dev.clockwise.topology.file;
 
-import java.time.Instant;
 import dev.clockwise.topology.document.DocumentFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,9 @@ record FileStamp(
     static void markWhole(Path file) {
         try {
             Files.setLastModifiedTime(
-                    file, FileTime.from(Instant.ofEpochMilli(System.currentTimeMillis()).plusNanos(WHOLE)));
+                    file,
+                    FileTime.from(
+                            Instant.ofEpochMilli(System.currentTimeMillis()).plusNanos(WHOLE)));
         } catch (IOException e) {
             // Readers then wait until the file is at rest.
         }

@@ -134,7 +134,8 @@ public final class EtcdStore extends EnsembleStore {
         public void onNext(String line) {
             EtcdAnswer answer = EtcdAnswer.parse(line);
             heard = answer.text("canceled").equals("true") ? NOT_RUNNING : answer.number("revision");
-            boolean oneWrite = answer.all("mod_revision").size() == 1 && answer.all("value").size() == 1;
+            boolean oneWrite = answer.all("mod_revision").size() == 1
+                    && answer.all("value").size() == 1;
             if (oneWrite) {
                 content(answer).ifPresent(watcher::onWritten);
             } else {
