@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Changes the Redis nodes under traffic, and takes the keys along.",
             "It shows the plan, checks the servers and asks. Then it copies the keys while their old owners serve, switches all routers at once, and deletes the originals.",
-            "Ctrl-C stops it without harm. If it was killed, run it again. Without a terminal and without --yes it only shows the plan and the checks."
+            "Ctrl-C stops it without harm. If it was killed before its switch, run it again; after it, use --cancel. Without a terminal and without --yes it only shows the plan and the checks."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -99,7 +99,7 @@ final class Source {
                 .thenCompose(on -> server.ask("DBSIZE").thenAcceptBoth(server.section("memory"), (keys, memory) -> {
                     size = numberOf(keys);
                     cache = !memory.getOrDefault("maxmemory", "0").equals("0")
-                            && !"noeviction".equals(memory.get("maxmemory_policy"));
+                            && memory.getOrDefault("maxmemory_policy", "").startsWith("allkeys-");
                 }))
                 .thenCompose(known -> sideBySide(
                         shared.targets().values(),
@@ -271,7 +271,7 @@ final class Source {
         return sample;
     }
 
-    /** Whether the server itself may evict keys. */
+    /** Whether the server itself may evict any key. */
     boolean isCache() {
         return cache;
     }

@@ -49,13 +49,23 @@ final class Leftovers {
             earlier = document.entry(earlier.orElseThrow().version() - 1).map(HistoryEntry::revision);
         }
         earlier.ifPresent(last -> {
-            LongPredicate unfinished = fence -> fence >= 0 && fence <= last.version();
+            long first = firstVersionOfMove(last);
+            LongPredicate unfinished = fence -> fence >= first && fence <= last.version();
             if (plain.completes(last)) {
                 remove(last.topology(), present, KnownKeys.NONE, unfinished);
             } else if (LastMove.same(last.topology(), present)) {
                 remove(last.next().orElseThrow(), present, KnownKeys.NONE, unfinished);
             }
         });
+    }
+
+    /** A fence below it was not raised by this move. It may be the fence of another fleet. */
+    private long firstVersionOfMove(Revision last) {
+        long first = last.version();
+        while (document.entry(first - 1).flatMap(entry -> entry.revision().next()).isPresent()) {
+            first--;
+        }
+        return first;
     }
 
     static boolean serves(Revision revision, Topology topology) {

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -30,14 +31,16 @@ final class Checks {
     private final List<Survey> givers;
     private final List<Survey> takers;
     private final Predicate<Node> wasOurs;
+    private final BooleanSupplier changedWithoutMove;
     private final List<Finding> findings = new ArrayList<>();
 
     /** {@code wasOurs} tells whether a recent document names the server of a node. */
-    Checks(Revision present, List<Survey> givers, List<Survey> takers, Predicate<Node> wasOurs) {
+    Checks(Revision present, List<Survey> givers, List<Survey> takers, Predicate<Node> wasOurs, BooleanSupplier changedWithoutMove) {
         this.present = present;
         this.givers = givers;
         this.takers = takers;
         this.wasOurs = wasOurs;
+        this.changedWithoutMove = changedWithoutMove;
     }
 
     List<Finding> run() {
@@ -191,7 +194,7 @@ final class Checks {
         String limit = taker.number("maxmemory") > 0 ? "maxmemory" : "total_system_memory";
         long most = taker.number(limit);
         if (most > 0 && needed > 0.9 * most) {
-            boolean caches = taker.evicts() && givers.stream().allMatch(Survey::evicts);
+            boolean caches = taker.evicts() && givers.stream().allMatch(Survey::isCache);
             add(
                     needed > most && !caches ? RISK : WARNING,
                     "memory",
@@ -203,7 +206,7 @@ final class Checks {
 
     /** What the keys had at a giver, they should have at the taker too. */
     private void settings(Survey taker) {
-        anyGiver(giver -> giver.evicts() != taker.evicts())
+        anyGiver(giver -> giver.evicts() != taker.evicts() || giver.isCache() != taker.isCache())
                 .ifPresent(giver -> add(
                         WARNING,
                         "eviction",
@@ -236,6 +239,9 @@ final class Checks {
                 + " at " + taker;
         if ((doomed > 0 || !taker.keys().isWhole()) && !wasOurs.test(taker.node())) {
             add(RISK, "not-empty", deletes + ", which is new here and not empty: check its address, or empty it");
+        } else if (doomed > 0 && changedWithoutMove.getAsBoolean()) {
+            add(RISK, "not-empty", deletes + ", which may be the only copies, because the last change was no move:"
+                    + " to serve them again, use topology rollback");
         } else if (doomed > 0) {
             add(WARNING, "not-empty", deletes + ": an earlier change has left them, and no router serves them");
         }

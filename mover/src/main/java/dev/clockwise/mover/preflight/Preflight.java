@@ -79,7 +79,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
         Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<Survey> givers = sides.givers().stream().map(survey).toList();
         List<Survey> takers = sides.takers().stream().map(survey).toList();
-        findings.addAll(new Checks(present, givers, takers, node -> wasOurs(node, source, present)).run());
+        findings.addAll(new Checks(present, givers, takers, node -> wasOurs(node, source, present), () -> changedWithoutMove(source)).run());
         return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
     }
 
@@ -137,6 +137,16 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 || source.history(present.version() - RECENT, present.version()).stream()
                         .map(HistoryEntry::revision)
                         .anyMatch(names);
+    }
+
+    /** Whether the topology has changed since the last move, or since the history begins. */
+    private static boolean changedWithoutMove(TopologySource source) {
+        List<HistoryEntry> history = new ArrayList<>(source.history());
+        Collections.reverse(history);
+        return history.stream()
+                .map(HistoryEntry::revision)
+                .takeWhile(revision -> revision.state() == Revision.State.PLAIN)
+                .anyMatch(revision -> !revision.topology().equals(source.current().topology()));
     }
 
     /** The same with more findings. */

@@ -94,6 +94,11 @@ record Survey(
         return number("maxmemory") > 0 && !text("maxmemory_policy").equals("noeviction");
     }
 
+    /** Whether it may evict any key, also one that never expires. */
+    boolean isCache() {
+        return evicts() && text("maxmemory_policy").startsWith("allkeys-");
+    }
+
     String version() {
         return fields.containsKey("valkey_version")
                 ? "Valkey " + text("valkey_version")

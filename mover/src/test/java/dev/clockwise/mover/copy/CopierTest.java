@@ -137,6 +137,13 @@ class CopierTest extends TwoServers {
         assertThat(copier.progress().evicted()).isPositive();
     }
 
+    @Test
+    void aSourceThatKeepsSomeKeysForEverIsNoCache() throws IOException {
+        overfill("allkeys-lru");
+        run(atSource, "CONFIG SET maxmemory 1gb; CONFIG SET maxmemory-policy volatile-lru");
+        assertThat(failure(copier.copy())).hasMessageContaining("has evicted");
+    }
+
     private void overfill(String policy) throws IOException {
         times(1_000, "SETRANGE k# 12000 x");
         run(atTarget, "CONFIG SET maxmemory 8mb; CONFIG SET maxmemory-policy " + policy);

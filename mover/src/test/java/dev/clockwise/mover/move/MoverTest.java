@@ -15,6 +15,7 @@ import dev.clockwise.router.Router;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
@@ -210,6 +211,17 @@ class MoverTest {
         assertThat(run(source, Mover::cancel).removed())
                 .as("b has another use now")
                 .isZero();
+    }
+
+    @Test
+    void aServerThatHasJoinedAYoungerFleetIsLeftAlone() throws IOException {
+        assertEnds(End.MOVED, move(two.minus("b")));
+        String runId = ask(b, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+        try (Talk other = servers.get(1).connect()) {
+            other.send("MSET", Fence.KEY, Fence.text(1, runId), keysOf(two, b).get(0), "other");
+            other.read();
+        }
+        assertThat(run(source, Mover::cancel).removed()).isZero();
     }
 
     @Test

@@ -15,6 +15,11 @@ import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -131,6 +136,20 @@ class PreflightTest {
         assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
                 .startsWith("WARNING memory")
                 .hasLineCount(1);
+        assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "volatile-lru"), 4000), small)))
+                .contains("RISK memory", "WARNING eviction");
+    }
+
+    @Test
+    void keysThatAChangeWithoutAMoveHasLeftAreARisk(@TempDir Path folder) throws Exception {
+        Topology full = Topology.of(Node.of("a").withAddress("127.0.0.1:" + filled(server(), 7).port()));
+        Topology empty = Topology.of(Node.of("a").withAddress("127.0.0.1:" + server().port()));
+        Path file = Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(full, DocumentFormat.YAML));
+        try (TopologySource source = TopologySource.open(file)) {
+            Revision applied = source.propose(source.current().version(), source.current().then(empty), "apply").toCompletableFuture().join();
+            assertThat(told(Preflight.of(source, applied, full, false, options -> options)))
+                    .contains("RISK not-empty: the move deletes 7 keys", "only copies");
+        }
     }
 
     @Test
@@ -182,7 +201,7 @@ class PreflightTest {
                                     Revision.of(Topology.of(old)),
                                     List.of(survey(old, from, none)),
                                     List.of(survey(heir, to, none)),
-                                    node -> true)
+                                    node -> true, () -> false)
                             .run().stream()
                                     .filter(finding -> finding.name().equals("version"))
                                     .map(finding -> finding.level().name())

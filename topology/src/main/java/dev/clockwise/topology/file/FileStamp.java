@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ record FileStamp(
 
     /** Whether Clockwise wrote the file in one step, and nobody has written into it since. */
     boolean isWhole() {
-        return modified != null && modified.toInstant().getNano() % 1_000_000 == WHOLE;
+        return modified != null && modified.to(TimeUnit.NANOSECONDS) % 1_000_000 == WHOLE;
     }
 
     static FileStamp of(Path file) {
