@@ -139,7 +139,9 @@ final class ProxiedConnection {
                 return;
             }
             if (ofRequests && greeting.isEmpty()) {
-                greeting = StandardCharsets.ISO_8859_1.decode(way.bytes.slice(0, way.bytes.limit())).toString();
+                greeting = StandardCharsets.ISO_8859_1
+                        .decode(way.bytes.slice(0, way.bytes.limit()))
+                        .toString();
                 return; // They pass in the next turn, because the proxy may choose a fault by them.
             }
             if (way.due > now) {

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Compares keys of one source with their copies, while clients write. A key that looks different is only a suspect. It is
@@ -56,15 +55,15 @@ final class Comparer {
     private CompletableFuture<Void> batch(Target target, Deque<Key> rest) {
         return source.spend(budget, micros -> {
             List<Key> keys = Reading.first(rest, Reading.keysIn(micros));
-            return Reading.values(source.server(), keys, micros)
-                    .thenCombine(Reading.values(target.server(), keys, micros), (originals, copies) -> {
-                        Iterator<Reading> copy = copies.iterator();
-                        return sideBySide(originals.subList(0, Math.min(originals.size(), copies.size())), original -> {
-                            rest.remove();
-                            return pair(target, original, copy.next());
-                        });
-                    })
-                    .thenCompose(Function.identity());
+            CompletableFuture<List<Reading>> atSource = Reading.values(source.server(), keys, micros);
+            CompletableFuture<List<Reading>> atTarget = Reading.values(target.server(), keys, micros);
+            return atSource.thenCompose(originals -> atTarget.thenCompose(copies -> {
+                Iterator<Reading> copy = copies.iterator();
+                return sideBySide(originals.subList(0, Math.min(originals.size(), copies.size())), original -> {
+                    rest.remove();
+                    return pair(target, original, copy.next());
+                });
+            }));
         });
     }
 

@@ -62,7 +62,9 @@ final class Leftovers {
     /** A fence below it was not raised by this move. It may be the fence of another fleet. */
     private long firstVersionOfMove(Revision last) {
         long first = last.version();
-        while (document.entry(first - 1).flatMap(entry -> entry.revision().next()).isPresent()) {
+        while (document.entry(first - 1)
+                .flatMap(entry -> entry.revision().next())
+                .isPresent()) {
             first--;
         }
         return first;

@@ -35,7 +35,12 @@ final class Checks {
     private final List<Finding> findings = new ArrayList<>();
 
     /** {@code wasOurs} tells whether a recent document names the server of a node. */
-    Checks(Revision present, List<Survey> givers, List<Survey> takers, Predicate<Node> wasOurs, BooleanSupplier changedWithoutMove) {
+    Checks(
+            Revision present,
+            List<Survey> givers,
+            List<Survey> takers,
+            Predicate<Node> wasOurs,
+            BooleanSupplier changedWithoutMove) {
         this.present = present;
         this.givers = givers;
         this.takers = takers;
@@ -240,8 +245,11 @@ final class Checks {
         if ((doomed > 0 || !taker.keys().isWhole()) && !wasOurs.test(taker.node())) {
             add(RISK, "not-empty", deletes + ", which is new here and not empty: check its address, or empty it");
         } else if (doomed > 0 && changedWithoutMove.getAsBoolean()) {
-            add(RISK, "not-empty", deletes + ", which may be the only copies, because the last change was no move:"
-                    + " to serve them again, use topology rollback");
+            add(
+                    RISK,
+                    "not-empty",
+                    deletes + ", which may be the only copies, because the last change was no move:"
+                            + " to serve them again, use topology rollback");
         } else if (doomed > 0) {
             add(WARNING, "not-empty", deletes + ": an earlier change has left them, and no router serves them");
         }

@@ -79,7 +79,13 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
         Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<Survey> givers = sides.givers().stream().map(survey).toList();
         List<Survey> takers = sides.takers().stream().map(survey).toList();
-        findings.addAll(new Checks(present, givers, takers, node -> wasOurs(node, source, present), () -> changedWithoutMove(source)).run());
+        findings.addAll(new Checks(
+                        present,
+                        givers,
+                        takers,
+                        node -> wasOurs(node, source, present),
+                        () -> changedWithoutMove(source))
+                .run());
         return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
     }
 
@@ -146,7 +152,8 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
         return history.stream()
                 .map(HistoryEntry::revision)
                 .takeWhile(revision -> revision.state() == Revision.State.PLAIN)
-                .anyMatch(revision -> !revision.topology().equals(source.current().topology()));
+                .anyMatch(
+                        revision -> !revision.topology().equals(source.current().topology()));
     }
 
     /** The same with more findings. */

@@ -14,14 +14,13 @@ import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +30,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -142,11 +142,16 @@ class PreflightTest {
 
     @Test
     void keysThatAChangeWithoutAMoveHasLeftAreARisk(@TempDir Path folder) throws Exception {
-        Topology full = Topology.of(Node.of("a").withAddress("127.0.0.1:" + filled(server(), 7).port()));
+        Topology full = Topology.of(
+                Node.of("a").withAddress("127.0.0.1:" + filled(server(), 7).port()));
         Topology empty = Topology.of(Node.of("a").withAddress("127.0.0.1:" + server().port()));
-        Path file = Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(full, DocumentFormat.YAML));
+        Path file =
+                Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(full, DocumentFormat.YAML));
         try (TopologySource source = TopologySource.open(file)) {
-            Revision applied = source.propose(source.current().version(), source.current().then(empty), "apply").toCompletableFuture().join();
+            Revision applied = source.propose(
+                            source.current().version(), source.current().then(empty), "apply")
+                    .toCompletableFuture()
+                    .join();
             assertThat(told(Preflight.of(source, applied, full, false, options -> options)))
                     .contains("RISK not-empty: the move deletes 7 keys", "only copies");
         }
@@ -201,7 +206,8 @@ class PreflightTest {
                                     Revision.of(Topology.of(old)),
                                     List.of(survey(old, from, none)),
                                     List.of(survey(heir, to, none)),
-                                    node -> true, () -> false)
+                                    node -> true,
+                                    () -> false)
                             .run().stream()
                                     .filter(finding -> finding.name().equals("version"))
                                     .map(finding -> finding.level().name())

@@ -21,7 +21,7 @@ final class Lane {
     }
 
     void send(Runnable arrival) {
-        long micros = 20 + world.below(world.chance(3) ? 3000 : 200);
+        long micros = 20L + world.below(world.chance(3) ? 3000 : 200);
         messages.add(new Message(world.nanoTime() + micros * World.MICROS, gate, arrival));
         if (messages.size() == 1) {
             carryFirst();
