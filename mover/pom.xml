@@ -12,6 +12,11 @@
   <name>Clockwise mover</name>
   <description>Moves keys under traffic, and finds those that lie where their owner is not.</description>
 
+  <properties>
+    <!-- The simulation runs beside the tests that wait for servers. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>

@@ -138,6 +138,13 @@ class FenceTest {
     }
 
     @Test
+    void aCorrectionThatAnotherHasBegunIsFinished() throws Exception {
+        put(direct, "claim 1.2");
+        assertThat(setOnce(source())).isEqualTo(OK);
+        assertThat(fence()).isEqualTo(3);
+    }
+
+    @Test
     void aRouterThatCannotFollowAChangeStaysOutUntilItHasCaughtUp() throws Exception {
         put(direct, "999");
         SteeredSource source = new SteeredSource(at(3));

@@ -54,7 +54,7 @@ final class Traffic implements AutoCloseable {
                 Topology topology = served.get();
                 long faults = misses + old + errors;
                 round(round);
-                boolean news = !topology.equals(told) || misses + old + errors > faults;
+                boolean news = told == null || !topology.equals(told) || misses + old + errors > faults;
                 if (topology.equals(served.get()) && (news || round % QUIET_ROUNDS == 0)) {
                     tell(topology);
                     told = topology;

@@ -35,9 +35,10 @@ final class Model {
 
     /** Adds small keys, of all kinds in turn. Returns their names. */
     Set<String> growTo(int count) {
+        List<Kind> kinds = List.of(Kind.values());
         int before = keys.size();
         for (int i = before; i < count; i++) {
-            Kind kind = Kind.values()[i % Kind.values().length];
+            Kind kind = kinds.get(i % kinds.size());
             keys.add(key(kind + ":" + i, kind, 1 + i % 3));
         }
         return keys.stream().skip(before).map(key -> key.name).collect(Collectors.toSet());

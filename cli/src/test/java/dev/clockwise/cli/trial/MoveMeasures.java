@@ -290,7 +290,9 @@ class MoveMeasures {
     }
 
     private static String cell(Object value) {
-        return String.format(
-                Locale.ROOT, value instanceof Double ? "%,.2f" : value instanceof Number ? "%,d" : "%s", value);
+        if (value instanceof Double figure) {
+            return String.format(Locale.ROOT, "%,.2f", figure);
+        }
+        return value instanceof Number count ? String.format(Locale.ROOT, "%,d", count.longValue()) : value.toString();
     }
 }

@@ -111,7 +111,10 @@ final class FenceCheck {
 
     /** A router writes the fence for the time when its store is away, or to correct it. Gives {@code stored}, and never fails. */
     private CompletableFuture<Long> write(long stored) {
-        boolean needed = greeting.hasRemoteStore() ? fence == Fence.NONE || !hidesRun() : isForged();
+        // A claim is finished too: the connection that has set it may be gone.
+        boolean needed = greeting.hasRemoteStore()
+                ? fence == Fence.NONE || !hidesRun()
+                : fence == Fence.NONE && !found.isEmpty();
         if (!needed || greeting.role() != Role.ROUTER) {
             return CompletableFuture.completedFuture(stored);
         }
