@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * node. A watched transaction whose keys move counts as touched. Used in one event loop.
  */
 final class Transaction {
+    /** The fewest versions in which movers take a key away and back: holding, plain, copying, holding, plain. */
+    private static final int THERE_AND_BACK = 5;
+
     /** About what remembering a key or a command costs beside its bytes. */
     private static final int OVERHEAD = 48;
 
@@ -114,7 +117,7 @@ final class Transaction {
 
     /** Versions that this router has skipped may have moved a key away and back. A mover ends connections that are late. */
     private boolean isTouched(RoutingTable now, NodeConnection to) {
-        return now.version() > version + 1
+        return now.version() - version >= THERE_AND_BACK
                 || (now.version() > version && to.isClosed())
                 || !keys.stream().allMatch(key -> planner.serves(now, to.node(), key, KeyPolicy.Use.STAY));
     }
