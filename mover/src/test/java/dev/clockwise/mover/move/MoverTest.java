@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Moves on real servers. Servers a and b begin with 300 keys, and c is empty. Faults strike just before a step. */
 @Tag("every-redis")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class MoverTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final List<String> KEYS =
