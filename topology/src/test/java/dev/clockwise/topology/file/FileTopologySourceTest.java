@@ -182,6 +182,28 @@ class FileTopologySourceTest {
         assertThat(source.current()).isEqualTo(at(8));
     }
 
+    /** Root cannot follow a loop of links either. It is there only during one read, so the looks see no change. */
+    @Test
+    void aReadThatFailedIsRepeatedAlthoughTheFileLooksTheSame() throws IOException {
+        SteppedScheduler reads = new SteppedScheduler();
+        RecordingListener heard = new RecordingListener();
+        try (StoreSource other = StoreSource.builder(new FileStore(file, Duration.ofSeconds(1), scheduler))
+                .scheduler(reads)
+                .open()) {
+            other.watch(heard);
+            replace(document(8));
+            lookOften();
+            Path aside = Files.move(file, directory.resolve("aside"));
+            Files.createSymbolicLink(file, file);
+            reads.run();
+            assertThat(heard.problems()).singleElement().asString().contains("cannot be read");
+            Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
+            lookOften();
+            reads.advance(Duration.ofSeconds(1));
+            assertThat(other.current()).isEqualTo(at(8));
+        }
+    }
+
     @Test
     void afterTheLastEpochTheAdviceCanBeFollowed() throws IOException {
         replace(document(Long.MAX_VALUE));
