@@ -7,6 +7,8 @@ import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,15 +110,25 @@ class LoginTest {
 
     @Test
     @Tag("long")
-    void theRightPasswordGetsInAfterManyGuesses() throws Exception {
-        try (TestFleet site = TestFleet.ofFields(folder, USERS)) {
-            for (int i = 0; i < 21; i++) {
-                try (Talk talk = site.talk()) {
-                    assertThat(talk.ask("AUTH guess" + i)).isEqualTo(WRONG);
+    void theRightPasswordGetsInWhileManyConnectionsGuess() throws Exception {
+        List<Talk> guessers = new ArrayList<>();
+        try (TestFleet site = TestFleet.ofFields(folder, USERS);
+                Talk first = site.talk()) {
+            assertThat(first.ask("AUTH right")).isEqualTo("+OK\r\n");
+            for (int i = 0; i < 300; i++) {
+                guessers.add(site.talk());
+                for (int guess = 0; guess < 10; guess++) {
+                    guessers.get(i).send("AUTH", i + "." + guess);
                 }
             }
-            try (Talk talk = site.talk()) {
-                assertThat(talk.ask("AUTH right")).isEqualTo("+OK\r\n");
+            for (String user : List.of("default", "ada")) {
+                try (Talk talk = site.talk()) {
+                    assertThat(talk.ask("AUTH " + user + " right")).isEqualTo("+OK\r\n");
+                }
+            }
+        } finally {
+            for (Talk guesser : guessers) {
+                guesser.close();
             }
         }
     }

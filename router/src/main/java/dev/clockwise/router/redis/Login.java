@@ -129,10 +129,6 @@ final class Login {
                 right.run();
             }
             case WRONG -> pending.error(WRONG);
-            case TOO_OFTEN -> {
-                pending.error("ERR too many wrong passwords came from this address: wait a minute");
-                client.end();
-            }
             case BUSY -> {
                 pending.error("ERR too many clients log in at the same time: try again");
                 client.end();

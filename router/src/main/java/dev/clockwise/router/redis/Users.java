@@ -24,8 +24,6 @@ public interface Users {
         RIGHT,
         /** There is no such user, or the password is another. */
         WRONG,
-        /** It was not looked at: too many were wrong from that address of late. */
-        TOO_OFTEN,
         /** It was not looked at: too many wait to be. */
         BUSY
     }

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Counts wrong passwords by address. After {@value #MOST}, an address has one try in three seconds. Of IPv6 the network
+ * Counts wrong passwords by address. After {@value #MOST}, it is slowed. One is forgiven in three seconds. Of IPv6 the network
  * of 64 bits counts, because whoever has one address has all of them. Keeps the latest {@value #ADDRESSES} addresses.
  * Safe for any thread.
  */

@@ -11,13 +11,11 @@ import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -31,28 +29,29 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Users with passwords. An executor makes the slow hashes, never an event loop. Verdicts are remembered by a fast keyed
- * hash, so the same name and password cost one slow hash only. An unknown name takes as long as a known one.
+ * hash, so the same name and password cost one slow hash only.
  *
- * <p>After too many different wrong passwords, all logins of an address wait in a line. A new wrong password uses up a
- * turn. A right one does not, nor does a wrong one that is repeated. Safe for any thread.
+ * <p>After too many different wrong passwords, an address is slowed: each of its verdicts is told after a pause. Logins
+ * that need a slow hash wait in the line of their address, and the lines take turns. Safe for any thread.
  */
 public final class PasswordUsers implements Users {
 
     private static final Logger LOG = LoggerFactory.getLogger(PasswordUsers.class);
     private static final String FAST = "HmacSHA256";
 
-    /** So many logins may wait for a hash, and as many for their turn. */
+    /** When so many logins wait for a hash, a line may hold only its part of this number. */
     static final int MOST_WAITING = 1024;
 
-    /** One address cannot take all places. */
-    static final int LONGEST_LINE = 256;
-
     private static final int MOST_REMEMBERED = 10_000;
-    private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Attempt(
-            String user, byte[] password, String address, long since, CompletableFuture<Verdict> verdict) {}
+            String user,
+            byte[] password,
+            String fast,
+            String address,
+            boolean slowed,
+            CompletableFuture<Verdict> verdict) {}
 
     private final Map<String, PasswordHash> hashes = new HashMap<>();
     private final PasswordHash nobody;
@@ -61,19 +60,18 @@ public final class PasswordUsers implements Users {
     private final Refusals refusals;
     private final FailedLogins failed = new FailedLogins();
     private final LongSupplier clock;
-    private final Executor soon;
+    private final Executor afterPause;
 
-    /** The fast hashes of right passwords: one for each user. */
-    private final Set<String> right = new HashSet<>();
+    /** The fast hash of the right password, for each user that has logged in. */
+    private final Map<String, String> right = new HashMap<>();
 
-    /** The latest verdicts by fast hash, also those that are not made yet. */
-    private final Map<String, CompletableFuture<Verdict>> verdicts = new LinkedHashMap<>();
+    /** The latest fast hashes that were counted as wrong, and whether a slow hash has proved that. */
+    private final Map<String, Boolean> counted = new LinkedHashMap<>();
 
-    /** Logins that wait for their turn, by network. No line is empty. */
+    /** Logins that wait for a slow hash, by network. The executor has the first of each line. */
     private final Map<String, Queue<Attempt>> lines = new HashMap<>();
 
-    private int waitingForTurn;
-    private int waitingForHash;
+    private int waiting;
 
     /**
      * Users.
@@ -88,13 +86,13 @@ public final class PasswordUsers implements Users {
                 executor,
                 refusals,
                 System::nanoTime,
-                CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run));
+                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run));
     }
 
-    /** The same, with a clock in nanoseconds, and an executor that runs a task a moment later. */
-    PasswordUsers(List<User> users, Executor executor, Refusals refusals, LongSupplier clock, Executor soon) {
+    /** The same, with a clock in nanoseconds, and an executor that runs a task after the pause. */
+    PasswordUsers(List<User> users, Executor executor, Refusals refusals, LongSupplier clock, Executor afterPause) {
         this.clock = clock;
-        this.soon = soon;
+        this.afterPause = afterPause;
         users.forEach(user -> hashes.put(user.name(), user.password()));
         this.executor = executor;
         this.refusals = refusals;
@@ -114,106 +112,106 @@ public final class PasswordUsers implements Users {
 
     @Override
     public void check(String user, byte[] password, String address, Consumer<Verdict> told) {
-        Attempt attempt = new Attempt(user, password, address, clock.getAsLong(), new CompletableFuture<>());
-        enter(attempt);
-        Verdict atOnce = attempt.verdict.getNow(null);
+        CompletableFuture<Verdict> decided = enter(user, password, fast(user, password), address);
+        Verdict atOnce = decided.getNow(null);
         if (atOnce != null) { // a future would hide what the caller throws
             tell(atOnce, address, told);
         } else {
-            var unused = attempt.verdict.thenAccept(verdict -> tell(verdict, address, told));
+            var unused = decided.thenAccept(verdict -> tell(verdict, address, told));
         }
     }
 
     private void tell(Verdict verdict, String address, Consumer<Verdict> told) {
         if (verdict == Verdict.WRONG) {
             LOG.warn("a wrong password, or a user that is not known, from {}", address);
-        }
-        if (verdict == Verdict.WRONG || verdict == Verdict.TOO_OFTEN) {
             refusals.add(Refusal.PASSWORD);
         }
         told.accept(verdict);
     }
 
-    private synchronized void enter(Attempt attempt) {
-        String network = FailedLogins.network(attempt.address);
-        Queue<Attempt> line = lines.get(network);
-        if (line == null && !failed.areTooMany(attempt.address, clock.getAsLong())) {
-            look(attempt);
-        } else if (waitingForTurn == MOST_WAITING || (line != null && line.size() == LONGEST_LINE)) {
-            attempt.verdict.complete(Verdict.TOO_OFTEN);
-        } else {
-            lines.computeIfAbsent(network, unused -> new ArrayDeque<>()).add(attempt);
-            if (waitingForTurn++ == 0) {
-                soon.execute(this::advance);
-            }
-        }
-    }
-
-    /** Looks at the logins whose turn has come, and refuses those that have waited too long. */
-    private synchronized void advance() {
+    private synchronized CompletableFuture<Verdict> enter(String user, byte[] password, String fast, String address) {
         long now = clock.getAsLong();
-        for (Queue<Attempt> line : lines.values()) {
-            for (Attempt first = line.peek(); first != null; first = line.peek()) {
-                if (!failed.areTooMany(first.address, now)) {
-                    look(first);
-                } else if (now - first.since >= LONGEST_WAIT_NANOS) {
-                    first.verdict.complete(Verdict.TOO_OFTEN);
-                } else {
-                    break;
-                }
-                line.remove();
-                waitingForTurn--;
+        boolean slowed = failed.areTooMany(address, now);
+        // It counts before its hash is made. A guesser learns enough from not getting in at once.
+        if (!slowed && !fast.equals(right.get(user)) && counted.putIfAbsent(fast, false) == null) {
+            failed.add(address, now);
+            if (counted.size() > MOST_REMEMBERED) {
+                counted.remove(counted.keySet().iterator().next());
             }
         }
-        lines.values().removeIf(Queue::isEmpty);
-        if (waitingForTurn > 0) {
-            soon.execute(this::advance);
+        CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+        Attempt attempt = new Attempt(user, password, fast, address, slowed, verdict);
+        if (!decideFast(attempt)) {
+            lineUp(attempt);
         }
+        // A right password pauses too. Else a guesser would not wait for the answer.
+        return slowed ? CompletableFuture.runAsync(() -> {}, afterPause).thenCompose(paused -> verdict) : verdict;
     }
 
-    private void look(Attempt attempt) {
-        String fast = fast(attempt.user, attempt.password);
-        if (right.contains(fast)) {
+    /** Whether it is decided. Without the pause, each new wrong password needs a slow hash: the time must not show who exists. */
+    private boolean decideFast(Attempt attempt) {
+        String known = right.get(attempt.user);
+        if (attempt.fast.equals(known)) {
             attempt.verdict.complete(Verdict.RIGHT);
-            return;
+        } else if (counted.getOrDefault(attempt.fast, false)
+                || (attempt.slowed && (known != null || !hashes.containsKey(attempt.user)))) {
+            attempt.verdict.complete(Verdict.WRONG);
         }
-        CompletableFuture<Verdict> verdict = verdicts.get(fast);
-        if (verdict == null) {
-            // It counts before its hash is made. A guesser learns enough from not getting in at once.
-            failed.add(attempt.address, clock.getAsLong());
-        }
-        if (waitingForHash == MOST_WAITING) {
+        return attempt.verdict.isDone();
+    }
+
+    private void lineUp(Attempt attempt) {
+        String network = FailedLogins.network(attempt.address);
+        Queue<Attempt> line = lines.computeIfAbsent(network, unused -> new ArrayDeque<>());
+        if (waiting >= MOST_WAITING && line.size() * lines.size() >= MOST_WAITING) {
             attempt.verdict.complete(Verdict.BUSY);
             return;
         }
-        waitingForHash++;
-        var unused = (verdict == null ? hash(attempt, fast) : verdict).thenAccept(made -> {
-            waitingForHash--; // verdicts are completed under the lock
-            attempt.verdict.complete(made);
-        });
+        line.add(attempt);
+        waiting++;
+        if (line.size() == 1) {
+            advance(network, line);
+        }
     }
 
-    private CompletableFuture<Verdict> hash(Attempt attempt, String fast) {
-        CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-        try {
-            executor.execute(() -> {
-                boolean matches = matches(attempt.user, attempt.password);
-                synchronized (this) {
-                    if (matches) {
-                        right.add(fast);
-                        failed.takeBack(attempt.address);
-                    }
-                    verdict.complete(matches ? Verdict.RIGHT : Verdict.WRONG);
+    /** Gives the executor the first login of a line that still needs a slow hash. */
+    private void advance(String network, Queue<Attempt> line) {
+        while (!line.isEmpty()) {
+            Attempt first = line.element();
+            try {
+                if (!decideFast(first)) {
+                    executor.execute(() -> hash(first, network, line));
+                    return;
                 }
-            });
-        } catch (RejectedExecutionException full) {
-            return CompletableFuture.completedFuture(Verdict.BUSY);
+            } catch (RejectedExecutionException full) {
+                first.verdict.complete(Verdict.BUSY);
+            }
+            line.remove();
+            waiting--;
         }
-        verdicts.put(fast, verdict);
-        if (verdicts.size() > MOST_REMEMBERED) {
-            verdicts.remove(verdicts.keySet().iterator().next());
+        lines.remove(network);
+    }
+
+    private void hash(Attempt attempt, String network, Queue<Attempt> line) {
+        synchronized (this) {
+            if (decideFast(attempt)) { // another line had the same password
+                advance(network, line);
+                return;
+            }
         }
-        return verdict;
+        boolean matches = matches(attempt.user, attempt.password);
+        synchronized (this) {
+            if (matches) {
+                right.put(attempt.user, attempt.fast);
+                if (counted.remove(attempt.fast) != null) {
+                    failed.takeBack(attempt.address);
+                }
+            } else {
+                counted.replace(attempt.fast, true);
+            }
+            attempt.verdict.complete(matches ? Verdict.RIGHT : Verdict.WRONG);
+            advance(network, line);
+        }
     }
 
     private boolean matches(String user, byte[] password) {

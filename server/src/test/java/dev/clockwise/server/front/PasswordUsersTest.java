@@ -11,7 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Turns of logins, on a clock that the test moves. */
+/** Logins while somebody guesses, on a clock that the test moves. A hash takes a second. */
 class PasswordUsersTest {
 
     private static final String SHARED = "10.0.0.1:1";
@@ -44,48 +44,59 @@ class PasswordUsersTest {
     private void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             now += 1_000_000_000L;
-            for (Queue<Runnable> tasks : List.of(timers, hashes)) {
-                for (int left = tasks.size(); left > 0; left--) {
-                    tasks.remove().run();
-                }
+            for (int left = timers.size(); left > 0; left--) {
+                timers.remove().run();
+            }
+            if (!hashes.isEmpty()) {
+                hashes.remove().run();
             }
         }
     }
 
-    @Test
-    void rightPasswordsWaitForATurnAndUseNone() {
-        var first = login("right", SHARED);
-        pass(1);
-        assertThat(first).isCompletedWithValue(Verdict.RIGHT);
-        guess(FailedLogins.MOST + 1, SHARED);
-        var waiting = List.of(login("right", SHARED), login("right", SHARED), login("right", SHARED));
-        assertThat(login("right", "10.0.0.2:1")).isCompletedWithValue(Verdict.RIGHT);
-        pass(5);
-        assertThat(waiting).noneMatch(CompletableFuture::isDone);
-        pass(1);
-        assertThat(waiting).allMatch(each -> each.getNow(null) == Verdict.RIGHT);
-        assertThat(timers).isEmpty();
+    private void assertGetsIn(String address, int seconds) {
+        var verdict = login("right", address);
+        pass(seconds);
+        assertThat(verdict).isCompletedWithValue(Verdict.RIGHT);
     }
 
     @Test
-    void manyConnectionsGuessNoFaster() {
-        List<CompletableFuture<Verdict>> all = new ArrayList<>();
-        for (int second = 0; second < 60; second++) {
-            all.addAll(guess(100, SHARED));
-            pass(1);
+    void aKnownPasswordGetsInHoweverManyGuess() {
+        assertGetsIn(SHARED, 1);
+        for (int i = 0; i < 3; i++) {
+            guess(PasswordUsers.MOST_WAITING + 1, SHARED);
+            assertGetsIn("10.0.0.2:1", 0);
+            assertGetsIn(SHARED, 1);
         }
-        assertThat(all).filteredOn(each -> each.getNow(null) == Verdict.WRONG).hasSize(FailedLogins.MOST + 60 / 3);
-        pass(7);
+    }
+
+    @Test
+    void aFirstLoginGetsInBehindTheGuessesBeforeIt() {
+        guess(300, SHARED);
+        var first = login("right", SHARED);
+        guess(300, SHARED);
+        pass(301);
+        assertThat(first).isCompletedWithValue(Verdict.RIGHT);
+    }
+
+    @Test
+    void aFullLineDoesNotHoldUpAnotherAddress() {
+        var all = guess(PasswordUsers.MOST_WAITING + 5, SHARED);
+        assertGetsIn("10.0.0.2:1", 2);
+        assertThat(all).filteredOn(each -> each.getNow(null) == Verdict.BUSY).hasSize(5);
+        pass(PasswordUsers.MOST_WAITING);
         assertThat(all).allMatch(CompletableFuture::isDone);
     }
 
     @Test
-    void linesAreBounded() {
-        for (int i = 0; i <= PasswordUsers.MOST_WAITING; i += PasswordUsers.LONGEST_LINE) {
-            assertThat(guess(500, "host" + i + ":1"))
-                    .filteredOn(each -> !each.isDone())
-                    .hasSize(FailedLogins.MOST + (i < PasswordUsers.MOST_WAITING ? PasswordUsers.LONGEST_LINE : 0));
-        }
+    void aGuesserLearnsNothingBeforeThePause() {
+        assertGetsIn(SHARED, 1);
+        guess(FailedLogins.MOST, SHARED);
+        var both = List.of(login("right", SHARED), login("wrong", SHARED));
+        assertThat(both).noneMatch(CompletableFuture::isDone);
+        pass(1);
+        assertThat(both).map(each -> each.getNow(Verdict.BUSY)).containsExactly(Verdict.RIGHT, Verdict.WRONG);
+        pass(2);
+        assertGetsIn(SHARED, 0);
     }
 
     @Test
