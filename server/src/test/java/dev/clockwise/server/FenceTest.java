@@ -189,6 +189,64 @@ class FenceTest {
         assertThat(fence()).isEqualTo(10);
     }
 
+    private static Router checking(TopologySource source) {
+        return Router.connect(source, FleetOptions.of(PATIENT).withChecks(new Checks(Checks.SHORTEST, 3, 3)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4 RUN", "999 other", "0003 RUN", "9999999999999999999 RUN", "99999999999999999999 RUN"})
+    void aForgedFenceWithRightCheckDigitsIsCorrected(String facts) {
+        String forge = """
+                local facts = ARGV[1]:gsub('RUN', redis.call('INFO', 'server'):match('run_id:(%w+)'))
+                return redis.call('SET', 'clockwise:fence', facts .. ' ' .. redis.sha1hex(facts):sub(1, 8))""";
+        try (Router router = checking(new SteeredSource(at(3)))) {
+            router.send("EVAL", forge, "1", "k", facts).join();
+            await().until(() -> direct.ask("GET " + Fence.KEY).contains("\n3 "));
+            assertThat(setOnce(new SteeredSource(at(3)).away())).isEqualTo(OK);
+        }
+    }
+
+    /** Sets a fence, and waits until the router asks its store about it. Gives the open answer. */
+    private CompletableFuture<Revision> askedAbout(long fence, SteeredSource source) throws IOException {
+        CompletableFuture<Revision> answer = source.nextAnswer();
+        int before = source.reads.get();
+        setFence(direct, fence);
+        await().until(() -> source.reads.get() > before);
+        return answer;
+    }
+
+    @Test
+    void aForgedFenceThatComesTrueDuringItsCorrectionIsWrittenAgain() throws Exception {
+        setFence(direct, 3);
+        SteeredSource source = new SteeredSource(at(3));
+        try (Router router = checking(source)) {
+            assertThat(set(router)).isEqualTo(OK);
+            CompletableFuture<Revision> late = askedAbout(4, source);
+            source.nextAnswer().complete(at(4));
+            late.complete(at(3));
+            await().until(() -> source.current().version() == 4 && fence() == 4);
+        }
+    }
+
+    /** The store alone proves nothing: here it is below a true fence, and the key has another owner. */
+    @Test
+    void aRouterThatMissedAMoveStaysOutWhenTheStoreIsRestored() throws Exception {
+        setFence(direct, 3);
+        SteeredSource source = new SteeredSource(at(3));
+        try (Router router = checking(source)) {
+            assertThat(set(router)).isEqualTo(OK);
+            CompletableFuture<Revision> restored = askedAbout(5, source);
+            direct.ask("CLIENT KILL TYPE normal"); // as a mover does before its switch
+            direct.ask("DEL k");
+            restored.complete(at(3));
+            await().untilAsserted(() -> assertThat(set(router)).contains("version 5 or more", "DEL " + Fence.KEY));
+            assertThat(fence()).isEqualTo(5);
+            assertThat(direct.ask("EXISTS k")).isEqualTo(":0\r\n");
+            direct.ask("DEL " + Fence.KEY);
+            await().untilAsserted(() -> assertThat(set(router)).isEqualTo(OK));
+        }
+    }
+
     @Test
     void withoutItsStoreARouterNeedsAFenceOfThisRun() throws Exception {
         assertThat(setOnce(new SteeredSource(at(3)))).isEqualTo(OK);
@@ -208,8 +266,7 @@ class FenceTest {
 
     @Test
     void aFlushedFenceIsWrittenAgain() throws Exception {
-        FleetOptions options = FleetOptions.of(PATIENT).withChecks(new Checks(Checks.SHORTEST, 3, 3));
-        try (Router router = Router.connect(new SteeredSource(at(3)), options)) {
+        try (Router router = checking(new SteeredSource(at(3)))) {
             router.send("FLUSHALL").join();
             await().until(() -> fence() == 3);
         }

@@ -34,6 +34,11 @@ final class Entrance implements Greeting {
     }
 
     @Override
+    public long version() {
+        return connection.version();
+    }
+
+    @Override
     public void fencedAt(long fence) {
         if (link.isOver()) {
             return;
@@ -62,7 +67,8 @@ final class Entrance implements Greeting {
         CompletableFuture<?> unused = storedVersion().whenComplete((stored, problem) -> {
             if (problem == null && stored < fence) {
                 refused("it is fenced at version " + fence + ", and the source has version " + stored
-                        + " only: publish the newest topology there with version " + fence + " or more");
+                        + " only: publish the newest topology there with version " + fence + " or more;"
+                        + " if that version never existed, send DEL clockwise:fence to the server itself");
             } else {
                 long patience =
                         problem == null ? 2 * dialer.options().connectTimeout().toNanos() : 0;

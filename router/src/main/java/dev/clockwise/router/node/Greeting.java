@@ -16,6 +16,9 @@ public interface Greeting {
     /** The name that the channel gets at the node. */
     String name();
 
+    /** The version that the process has for this node now. */
+    long version();
+
     /** Reads the version from the store itself, now. It completes in the connection's event loop. */
     CompletableFuture<Long> storedVersion();
 

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  * The version below which a server lets no router or mover in. It is kept under a reserved key as {@code VERSION RUN CHECK}.
  *
  * <p>The run id shows whether the server was restarted since, perhaps with an old fence. The check digits tell a true fence
- * from what a client's script wrote. A true fence is never lowered. Any other value counts as no fence. Stateless.
+ * from what a client's script wrote. Any other value counts as no fence. Only {@link FenceCheck#keep} removes a value with
+ * right check digits. Stateless.
  */
 public final class Fence {
 
@@ -29,7 +30,7 @@ public final class Fence {
     /** Begins the value while somebody is about to write a fence. */
     static final String CLAIM = "claim ";
 
-    private static final Pattern FORM = Pattern.compile("(([0-9]{1,19}) \\S+) (\\S+)");
+    private static final Pattern FORM = Pattern.compile("((0|[1-9][0-9]{0,18}) [!-~]+) (\\S+)");
 
     /**
      * Takes the new fence, and a claim or nothing. Returns the key's value after the call.
@@ -43,8 +44,9 @@ public final class Fence {
             local found = redis.pcall('GETRANGE', KEYS[1], 0, 99)
             if type(found) ~= 'string' then found = '' end
             local new, run = ARGV[1]:match('^(%d+) (%S+)')
-            local old, oldRun, check = found:match('^(%d+) (%S+) (%S+)$')
-            if old and check == redis.sha1hex(old .. ' ' .. oldRun):sub(1, 8) then
+            local old, oldRun, check = found:match('^(%d+) ([!-~]+) (%S+)$')
+            local isVersion = old and not old:match('^0.') and (#old < 19 or (#old == 19 and old <= '9223372036854775807'))
+            if isVersion and check == redis.sha1hex(old .. ' ' .. oldRun):sub(1, 8) then
               if #old > #new or (#old == #new and old > new) then return found end
               if oldRun == run then return set(ARGV[1]) end
             end

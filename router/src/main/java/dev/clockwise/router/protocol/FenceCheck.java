@@ -37,12 +37,27 @@ final class FenceCheck {
         });
     }
 
-    /** Writes the fence again if it was flushed or evicted, over a connection that serves. */
+    /** Writes the fence again if it was flushed, evicted or forged, over a connection that serves. */
     static CompletableFuture<?> keep(Greeting greeting) {
         return read(greeting)
-                .thenCompose(check -> check.isOfThisRun()
+                .thenCompose(check -> check.isOfThisRun() && check.fence <= greeting.version()
                         ? CompletableFuture.completedFuture(check.fence)
-                        : greeting.storedVersion().thenCompose(check::write));
+                        : greeting.storedVersion().thenCompose(check::correct));
+    }
+
+    /**
+     * A mover publishes before it raises. So a fence above the store is forged, or the store was restored. A mover also kills
+     * older connections before it switches. So no keys have moved if this connection can still empty the fence.
+     */
+    private CompletableFuture<Long> correct(long stored) {
+        if (fence <= Math.max(stored, greeting.version())) {
+            return isOfThisRun() ? CompletableFuture.completedFuture(stored) : write(stored);
+        }
+        // It is emptied, not lowered: a mover may have raised it since. Writing a lost fence asks the store again.
+        return ask(greeting, new String[] {"SET", Fence.KEY, ""}).thenCompose(emptied -> {
+            warnForged();
+            return new FenceCheck(greeting, "").write(stored);
+        });
     }
 
     private static CompletableFuture<FenceCheck> read(Greeting greeting) {
@@ -118,12 +133,8 @@ final class FenceCheck {
         if (!needed || greeting.role() != Role.ROUTER) {
             return CompletableFuture.completedFuture(stored);
         }
-        if (isForged() && greeting.isNews(found)) {
-            LOG.warn(
-                    "the fence at {} is false ({}): it is ignored and replaced; look for a script that writes {}",
-                    greeting.address(),
-                    Failure.shown(found),
-                    Fence.KEY);
+        if (isForged()) {
+            warnForged();
         }
         return new Fence.Raising(words -> ask(greeting, words), greeting::storedVersion, greeting.runId())
                 .to(stored)
@@ -133,6 +144,16 @@ final class FenceCheck {
                     }
                     return stored;
                 });
+    }
+
+    private void warnForged() {
+        if (greeting.isNews(found)) {
+            LOG.warn(
+                    "the fence at {} is false ({}): it is ignored and replaced; look for a script that writes {}",
+                    greeting.address(),
+                    Failure.shown(found),
+                    Fence.KEY);
+        }
     }
 
     private void warnUnwritten(Ask.Failed failed) {

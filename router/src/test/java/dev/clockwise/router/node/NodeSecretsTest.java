@@ -51,6 +51,11 @@ class NodeSecretsTest {
         List<Call> calls = new ArrayList<>();
         RedisProtocol.RESP2.greet(new Greeting() {
             @Override
+            public long version() {
+                return 0;
+            }
+
+            @Override
             public NodeAddress address() {
                 return address;
             }
