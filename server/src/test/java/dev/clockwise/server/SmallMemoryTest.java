@@ -179,6 +179,9 @@ class SmallMemoryTest {
     void aPipelineOfLargeRepliesKeepsItsConnection() throws IOException {
         writeAndRead(client(), "k", 30 * MIB);
         Talk client = client();
+        // After a pipeline of small replies the router expects no large ones. So the write does not wait.
+        client.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
+        assertThat(read(client) + read(client)).isEqualTo("$-1\r\n$-1\r\n");
         client.send(("GET k\r\n".repeat(6) + "RPUSH done{k} 1\r\n").getBytes(ISO_8859_1));
         assertThat(client().ask("BLPOP done{k} 0")).startsWith("*2");
         assertThat(read(client)).startsWith("$");
@@ -186,6 +189,49 @@ class SmallMemoryTest {
             assertThat(read(client)).containsAnyOf("$" + 30 * MIB, "-TOOLARGE ");
         }
         assertThat(client.readNumber()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWriteWaitsBehindLargeReads(boolean newClient) throws IOException {
+        String key = keyOf("a");
+        Talk writer = client();
+        writer.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
+        assertThat(read(writer) + read(writer)).isEqualTo("$-1\r\n$-1\r\n");
+        writeAndRead(writer, key, 20 * MIB);
+        Talk client = newClient ? client() : writer;
+        for (int i = 0; i < 200; i++) {
+            client.ask("PING");
+        }
+        try (Talk direct = a.connect()) {
+            direct.ask("CONFIG RESETSTAT");
+            client.send((("GET " + key + "\r\n").repeat(6) + "DEL " + key + "\r\n").getBytes(ISO_8859_1));
+            await().until(() -> direct.ask("INFO commandstats").contains("cmdstat_get:")
+                    && !direct.ask("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
+        }
+        for (int i = 0; i < 6; i++) {
+            assertThat(read(client)).startsWith("$" + 20 * MIB);
+        }
+        assertThat(client.readNumber()).isOne();
+    }
+
+    @Test
+    void aValueThatGrewTooLargeIsReadInParts() throws IOException {
+        Talk client = client();
+        String key = keyOf("a");
+        int part = 20 * MIB;
+        byte[] expected = new byte[part];
+        expected[part - 1] = 1;
+        client.ask("SETRANGE " + key + " " + (part - 1) + " \1");
+        client.ask("SETBIT " + key + " " + (16L * part - 1) + " 1");
+        client.ask("APPEND " + key + " " + new String(expected, ISO_8859_1));
+        client.send("GET", key);
+        othersAreServed();
+        assertThat(read(client)).startsWith("-TOOLARGE ").contains("GETRANGE");
+        for (int from = 0; from < 3 * part; from += part) {
+            client.send("GETRANGE", key, "" + from, "" + (from + part - 1));
+            assertThat(Arrays.mismatch(client.readBytes(), expected)).isEqualTo(-1);
+        }
     }
 
     @Test

@@ -49,6 +49,9 @@ public abstract class ClientSession {
     /** When it last began to take replies again, in nanoseconds. */
     private long resumedAt;
 
+    /** Whether a read in a pipeline was answered. Before that, its replies may have any size. */
+    private boolean sizesKnown;
+
     private boolean watchingStall;
     private boolean stalled;
     private boolean refused;
@@ -160,6 +163,12 @@ public abstract class ClientSession {
         awaitReplies();
         count();
         return true;
+    }
+
+    /** Whether the reads in flight may bring more than fits. Then only reads should follow, so that all can be postponed. */
+    public boolean expectsLargeReplies() {
+        long each = sizesKnown ? window.largest() : memory.largestValue();
+        return 3 * each * inFlight > memory.bound() && last != null && last.mayBePostponed();
     }
 
     /** The reply, or an error in its place if there is no room for it. */
@@ -319,6 +328,7 @@ public abstract class ClientSession {
     void completed(PendingReply pending, int bytes, int weight) {
         boolean wasFull = isFull();
         window.replied(bytes);
+        sizesKnown |= pending.mayBePostponed();
         early += weight;
         if (pending == first) {
             leave();

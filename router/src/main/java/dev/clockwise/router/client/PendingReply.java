@@ -1,6 +1,5 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
 import java.util.Objects;
@@ -32,11 +31,16 @@ public final class PendingReply {
         this.session = session;
     }
 
-    /** Its request only reads, so it may be postponed. The frame begins at index 0, and stays the caller's. */
+    /** Its request is small and only reads, so it may be postponed. The frame begins at index 0, and stays the caller's. */
     public void onlyReads(ByteBuf frame) {
-        if (!session.isNext(this) && frame.readableBytes() < Memory.STEP) {
+        if (!session.isNext(this)) {
             request = frame.retain();
         }
+    }
+
+    /** Whether it is a read in a pipeline, which may be served again. */
+    boolean mayBePostponed() {
+        return request != null;
     }
 
     /** Whether this request and all behind it may be served again. */

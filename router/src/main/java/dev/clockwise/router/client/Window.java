@@ -15,6 +15,12 @@ final class Window {
     private long usual = BUDGET / FIRST;
 
     private int size = FIRST;
+    private int largest;
+
+    /** About the size of the largest recent reply. It falls to a half in 2,800 replies. */
+    int largest() {
+        return largest;
+    }
 
     /** So many may be in flight now. */
     int size() {
@@ -23,6 +29,7 @@ final class Window {
 
     /** A reply of so many bytes has come. */
     void replied(int bytes) {
+        largest = Math.max(bytes, largest - (largest >> 12));
         long step = (bytes - usual) / SMOOTHING;
         usual = Math.max(1, step == 0 ? usual + Integer.signum(Long.compare(bytes, usual)) : usual + step);
         size = (int) Math.max(1, Math.min(MOST, BUDGET / usual));

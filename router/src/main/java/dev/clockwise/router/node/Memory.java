@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One bound over all bytes that clients make the router hold. Each holder has an {@link Account}. When one grows and the
- * sum is above the bound, the largest of the others are evicted. Safe for any thread.
+ * sum is above the bound, the largest are evicted, but none within its fair share. Safe for any thread.
  */
 public final class Memory {
     /** The memory of this process. All threads and clusters share it. */
@@ -58,6 +58,14 @@ public final class Memory {
         return share;
     }
 
+    /**
+     * An account of at most so many bytes is never evicted. What cannot be evicted takes one {@link #share} at most. So
+     * above the bound, some account has more than its part of the rest.
+     */
+    private long fairShare() {
+        return (bound - share) / Math.max(1, holders.size());
+    }
+
     /** A client that can wait does so when it holds so many bytes. */
     public long backlog() {
         return bound / 16;
@@ -77,7 +85,7 @@ public final class Memory {
     public String replyRefusal() {
         return "TOOLARGE the router has no room for this reply (one may have " + largestReply()
                 + " bytes, all together " + bound
-                + "): the command was carried out; ask for less at a time, or raise -Xmx";
+                + "): the command was carried out; ask for less at a time (GETRANGE reads a part of a string), or raise -Xmx";
     }
 
     /** A new account. {@code evict} lets go of what it holds, and is null if that is impossible. */
@@ -94,7 +102,7 @@ public final class Memory {
             if (account.evict != null && account.loop.inEventLoop()) {
                 try {
                     // It may have passed its bytes on since it was chosen.
-                    if (account.bytes > account.bytesWhenChosen / 2) {
+                    if (account.bytes > account.sparedUpTo) {
                         account.evict.run();
                     }
                 } finally {
@@ -107,18 +115,16 @@ public final class Memory {
     private synchronized void makeRoom(Account growing) {
         while (total.get() - chosen.stream().mapToLong(account -> account.bytes).sum() > bound) {
             Account largest = growing;
-            long most = growing.bytes > share ? growing.bytes : 0;
+            long fair = fairShare();
+            // Smaller holders make room for a usual request, but not for a large one.
+            long most = Math.max(fair, growing.evict != null && growing.bytes > backlog() ? growing.bytes : 0);
             for (Account other : holders) {
                 if (other.bytes > most && other != growing && !chosen.contains(other)) {
                     largest = other;
                     most = other.bytes;
                 }
             }
-            // Many small holders do not pay for a large one.
-            if (most < growing.bytes / 64 && growing.evict != null) {
-                largest = growing;
-            }
-            largest.bytesWhenChosen = largest.bytes;
+            largest.sparedUpTo = Math.max(fair, largest.bytes / 2);
             if (largest.evict == null || !chosen.add(largest)) {
                 return;
             }
@@ -136,7 +142,7 @@ public final class Memory {
         private final EventExecutor loop;
         private final @Nullable Runnable evict;
         private volatile long bytes;
-        private volatile long bytesWhenChosen;
+        private volatile long sparedUpTo;
 
         private Account(EventExecutor loop, @Nullable Runnable evict) {
             this.loop = loop;
@@ -167,9 +173,9 @@ public final class Memory {
         public boolean tryHold(long wanted) {
             long more = wanted - bytes;
             // What cannot be evicted leaves room for other nodes and for smaller requests.
-            long claimed = evict == null ? fixed.get() + more + Math.min(wanted, 8 * more) : wanted;
+            long claimed = evict == null ? fixed.get() + more + Math.min(wanted, Math.max(backlog(), 8 * more)) : wanted;
             // Other threads need a moment to evict. Large steps must not outrun them.
-            boolean outruns = more > eighth / 16 && total.get() + more > bound + 2 * eighth;
+            boolean outruns = more > eighth / 16 && total.get() + more > bound + 2 * eighth && wanted > fairShare();
             if (claimed > share || outruns) {
                 return false;
             }

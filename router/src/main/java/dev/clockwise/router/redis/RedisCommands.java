@@ -11,6 +11,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
@@ -102,12 +103,15 @@ public final class RedisCommands {
                 && isServedAlone(client, table, found, request)) {
             return false;
         }
+        if (client.expectsLargeReplies() && (found == null || !isSmallRead(found, found.treatment(request), request))) {
+            return false;
+        }
         PendingReply pending = client.nextReply();
         Node owner = null;
         try {
             CommandSpec spec = allowed(client, found, request);
             Treatment treatment = client.transaction().isOpen() ? Treatment.TRANSACTION : spec.treatment(request);
-            if (spec.kind() == CommandKind.READ && (treatment == Treatment.KEYED || treatment == Treatment.SPLIT)) {
+            if (isSmallRead(spec, treatment, request)) {
                 pending.onlyReads(request.frame());
             }
             if (treatment == Treatment.KEYED) {
@@ -129,6 +133,12 @@ public final class RedisCommands {
             }
         }
         return true;
+    }
+
+    private static boolean isSmallRead(CommandSpec spec, Treatment treatment, Request request) {
+        return spec.kind() == CommandKind.READ
+                && (treatment == Treatment.KEYED || treatment == Treatment.SPLIT)
+                && request.frame().readableBytes() < Memory.STEP;
     }
 
     /** Whether a command changes the connection, or goes another way than the commands before it. */

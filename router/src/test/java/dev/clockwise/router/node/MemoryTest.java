@@ -1,0 +1,92 @@
+package dev.clockwise.router.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Who pays when the bound of 96 MiB is reached. */
+class MemoryTest {
+    private static final long MIB = 1 << 20;
+
+    private final Memory memory = new Memory(256 * MIB);
+    private final EmbeddedChannel thread = new EmbeddedChannel();
+    private final Map<String, Memory.Account> clients = new HashMap<>();
+    private final List<String> evicted = new ArrayList<>();
+
+    private Memory.Account client(String name) {
+        return clients.computeIfAbsent(
+                name,
+                unused -> memory.open(thread.eventLoop(), () -> {
+                    evicted.add(name);
+                    client(name).hold(0);
+                }));
+    }
+
+    private Memory.Account node() {
+        return memory.open(thread.eventLoop(), null);
+    }
+
+    private List<String> evicted() {
+        thread.runPendingTasks();
+        return evicted;
+    }
+
+    private void fill(int count, long bytes) {
+        for (int i = 0; i < count; i++) {
+            client("early" + i).hold(bytes);
+        }
+    }
+
+    @Test
+    void aClientWithinItsFairShareIsNotEvicted() {
+        node().hold(72 * MIB);
+        fill(20, MIB);
+        client("greedy").hold(5 * MIB);
+        assertThat(evicted()).containsExactly("greedy");
+    }
+
+    @Test
+    void aLargeHolderEvictsNoSmallerOne() {
+        fill(8, 10 * MIB);
+        client("greedy").hold(30 * MIB);
+        assertThat(evicted()).containsExactly("greedy");
+    }
+
+    @Test
+    void clientsThatFillTheBoundMakeRoomForAUsualRequest() {
+        fill(96, MIB);
+        client("usual").hold(4 * MIB);
+        assertThat(evicted()).hasSize(4).doesNotContain("usual");
+    }
+
+    @Test
+    void aClientThatIsBackWithinItsFairShareIsSpared() {
+        node().hold(72 * MIB);
+        client("reader").hold(10 * MIB);
+        fill(2, 15 * MIB / 2);
+        client("reader").hold(6 * MIB);
+        assertThat(evicted()).isEmpty();
+    }
+
+    @Test
+    void aFairShareIsGivenWhileOthersAwaitTheirEviction() {
+        fill(3, 53 * MIB);
+        assertThat(client("modest").tryHold(3 * MIB)).isTrue();
+        assertThat(evicted()).doesNotContain("modest");
+    }
+
+    @Test
+    void smallRequestsForANodeThatHangsLeaveRoomForOtherNodes() {
+        Memory.Account hanging = node();
+        long held = 0;
+        while (hanging.tryHold(held)) {
+            held += Memory.STEP;
+        }
+        assertThat(node().tryHold(2 * MIB)).isTrue();
+    }
+}
