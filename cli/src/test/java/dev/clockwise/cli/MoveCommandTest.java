@@ -2,6 +2,10 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.move.Step;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
@@ -11,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -142,6 +147,27 @@ class MoveCommandTest {
                         .text())
                 .contains("risk (old-document)")
                 .doesNotContain("Moved");
+    }
+
+    @Test
+    void theTopologyDoesNotChangeWhileAMoverDeletes() throws Exception {
+        Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, second));
+        List<String> refusals = new ArrayList<>();
+        Progress meddling = new Progress() {
+            @Override
+            public void step(Step step) {
+                if (step == Step.REMOVE) {
+                    refusals.add(run(2, "topology rollback 1 --yes --force").err());
+                    refusals.add(run(2, "plan --apply --replace a=redis://127.0.0.1:" + first.port()).err());
+                }
+            }
+        };
+        try (TopologySource source = TopologySource.open(file);
+                Mover mover = Mover.open(source, MoveOptions.of("move").withProgress(meddling))) {
+            mover.move(source.current().topology(), TopologyDocument.read(draft));
+        }
+        assertThat(refusals).hasSize(2).allMatch(line -> line.contains("still deletes keys"));
+        run(0, "topology rollback 1 --yes");
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ServerOrder;
+import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
@@ -65,6 +66,9 @@ public final class MoveCommand implements Callable<Integer> {
     private final MoveText text;
     private final MoveJson report = new MoveJson();
 
+    /** The big keys that the pre-flight has named. */
+    private List<BigKey> named = List.of();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -91,7 +95,7 @@ public final class MoveCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask.")
     private boolean yes;
 
-    @Option(names = "--force", description = "Go on even if the checks find a risk.")
+    @Option(names = "--force", description = "Go on even if the checks find a risk. With --cancel: also delete the leftovers that were kept in doubt.")
     private boolean force;
 
     @Option(names = "--json", description = "One JSON document, at the end.")
@@ -114,7 +118,7 @@ public final class MoveCommand implements Callable<Integer> {
                         Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
                 ServerOrder embedded = new ServerOrder()) {
             if (goal.cancels()) {
-                return run(origin, source, options, Mover::cancel);
+                return run(origin, source, options, force ? Mover::cancelByForce : Mover::cancel);
             }
             Revision present = source.current();
             NamedTopology before = new NamedTopology(origin.toString(), present);
@@ -163,6 +167,7 @@ public final class MoveCommand implements Callable<Integer> {
     }
 
     private boolean accepts(Preflight preflight, Throttle throttle) {
+        named = preflight.bigKeys();
         report.add(preflight);
         show(() -> text.preflight(preflight, throttle));
         if (preflight.has(Finding.Level.REFUSED) || (preflight.has(Finding.Level.RISK) && !force)) {
@@ -194,7 +199,7 @@ public final class MoveCommand implements Callable<Integer> {
     @SuppressWarnings("try") // the signal is only to be caught meanwhile
     private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
         Revision before = source.current();
-        MoveProgress progress = new MoveProgress(terminal);
+        MoveProgress progress = new MoveProgress(terminal, named);
         try (Mover mover = Mover.open(source, options.withProgress(progress));
                 EndSignal signal = new EndSignal(mover::stop)) {
             Outcome outcome;

@@ -2,10 +2,16 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copied;
 import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.topology.text.Wording;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,6 +25,7 @@ final class MoveProgress implements Progress, AutoCloseable {
     private static final long PIPE_NANOS = 5_000_000_000L;
     private static final String ERASE = "\r\u001b[K";
     private static final int BAR = 10;
+    private static final int LISTED = 10;
 
     /** The first batches are slow, so they say little about the time left. */
     private static final long WARM_NANOS = 1_000_000_000L;
@@ -26,12 +33,17 @@ final class MoveProgress implements Progress, AutoCloseable {
     private final Terminal terminal;
     private final ExecutorService printer =
             Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
+    private final Set<String> named = new HashSet<>();
+    private int toldKeys;
+    private Duration longestTold = Duration.ZERO;
     private Step step = Step.BEGIN;
     private long begunAt;
     private long toldAt;
 
-    MoveProgress(Terminal terminal) {
+    /** {@code known} are the big keys that the user has heard of. */
+    MoveProgress(Terminal terminal, List<BigKey> known) {
         this.terminal = terminal;
+        known.forEach(big -> named.add(big.name()));
     }
 
     @Override
@@ -64,6 +76,18 @@ final class MoveProgress implements Progress, AutoCloseable {
             figures((terminal.errorScreen() ? bar + "·".repeat(BAR - bar.length()) + " " : "")
                     + keys + ", " + Wording.bytes(copied.bytes())
                     + (warm ? ", " + MoveText.range(copied.soonest(), copied.latest()) + " left" : ""));
+        }
+    }
+
+    /** After the first few, only a much slower key is news. */
+    @Override
+    public void found(BigKey big) {
+        Duration time = big.copyTime();
+        if ((toldKeys < LISTED || time.compareTo(longestTold.multipliedBy(2)) > 0) && named.add(big.name())) {
+            toldKeys++;
+            longestTold = Collections.max(List.of(longestTold, time));
+            note("the checks did not see the big key " + big.name() + " (" + big.type() + ", " + Wording.bytes(big.bytes())
+                    + "): if it keeps changing, its writes will wait for about " + MoveText.time(time));
         }
     }
 

@@ -139,11 +139,12 @@ final class MoveText {
     /** On standard error, so it is told beside JSON too. */
     void problem(Outcome outcome, TopologyName origin) {
         if (outcome.problem() != null) {
+            String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
             switch (outcome.end()) {
                 case FAILED, OVERTAKEN -> terminal.tell("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
                     terminal.warn(
-                            "warning: " + outcome.problem() + "; to delete them, run " + command(origin, "--cancel"));
+                            "warning: " + outcome.problem() + "; to delete them, run " + command(origin, remedy));
             }
         }
     }

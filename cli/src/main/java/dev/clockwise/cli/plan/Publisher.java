@@ -5,6 +5,7 @@ import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.mover.move.Remover;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.VersionConflictException;
@@ -95,6 +96,11 @@ public final class Publisher {
             done.accept("nothing to apply: " + name + " stays at version " + before.version());
             return;
         }
+        Remover.at(next.topology(), source).ifPresent(remover -> {
+            throw new Fault("a move still deletes keys at node " + remover.node().quotedId() + " (process "
+                    + remover.process() + " from " + remover.address()
+                    + "), and could delete new writes: stop it with Ctrl-C, or wait for its end; nothing was written");
+        });
         Runnable proposal = () -> {
             propose(before.version(), next, command);
             done.accept(applied(name, next));

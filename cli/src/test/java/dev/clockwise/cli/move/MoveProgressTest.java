@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copied;
 import dev.clockwise.mover.move.Step;
 import java.io.ByteArrayOutputStream;
@@ -12,13 +13,14 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MoveProgressTest {
 
     /** Six seconds of a copy. Standard error is blocked until the move has ended. */
-    private static String told(boolean screen) {
+    private static String told(boolean screen, BigKey... met) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         AtomicLong clock = new AtomicLong();
         Terminal terminal = new Terminal(
@@ -31,9 +33,10 @@ class MoveProgressTest {
                 80,
                 clock::get,
                 (nanos, task) -> () -> {});
-        try (MoveProgress progress = new MoveProgress(terminal)) {
+        try (MoveProgress progress = new MoveProgress(terminal, List.of(big("named")))) {
             synchronized (err) {
                 progress.step(Step.COPY);
+                List.of(met).forEach(progress::found);
                 for (long second = 1; second <= 6; second++) {
                     clock.set(second * 1_000_000_000);
                     progress.copied(new Copied(
@@ -52,6 +55,17 @@ class MoveProgressTest {
             }
         }
         return err.toString(StandardCharsets.UTF_8);
+    }
+
+    private static BigKey big(String name) {
+        return new BigKey(name.getBytes(StandardCharsets.UTF_8), "hash", 1_000_000, 0);
+    }
+
+    @Test
+    void aBigKeyThatTheChecksMissedIsToldOnce() {
+        assertThat(told(false, big("named"), big("missed"), big("missed")))
+                .containsOnlyOnce("big key")
+                .contains("big key missed", "about 3.0 s");
     }
 
     @Test

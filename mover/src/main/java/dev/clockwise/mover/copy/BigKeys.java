@@ -10,8 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /** The big keys of a source. A copy in pieces counts only if the key has not changed meanwhile. Until then it is stale. */
 final class BigKeys {
@@ -32,6 +35,7 @@ final class BigKeys {
     private final Budget budget;
     private final Map<Key, Known> known = new LinkedHashMap<>();
     private final Set<Key> stale = new LinkedHashSet<>();
+    private final Queue<BigKey> untold = new ConcurrentLinkedQueue<>();
 
     BigKeys(Source source) {
         this.source = source;
@@ -43,8 +47,18 @@ final class BigKeys {
             throw new Stop("the key \"" + key + "\" has " + size.bytes() + " bytes, and its type " + size.type()
                     + " cannot be copied in pieces; the limit is " + BigKey.BYTES + ": split or delete it");
         }
+        if (!isBig(key)) {
+            untold.add(size);
+        }
         known.computeIfAbsent(key, first -> new Known(size)).size = size;
         stale.add(key);
+    }
+
+    /** Safe for any thread. */
+    void takeNew(Consumer<BigKey> each) {
+        for (BigKey big = untold.poll(); big != null; big = untold.poll()) {
+            each.accept(big);
+        }
     }
 
     /** A key is small or absent. Returns whether it was big. */

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -154,6 +155,11 @@ public final class Copier implements AutoCloseable {
                     }
                     return left < 0.9 * shortestList ? rounds(left, vainRounds) : rounds(shortestList, vainRounds + 1);
                 });
+    }
+
+    /** Gives the big keys that were met since the last call. It may be called while a step runs. */
+    public void takeNewBigKeys(Consumer<BigKey> each) {
+        sources.values().forEach(source -> source.bigKeys().takeNew(each));
     }
 
     /** The big keys that keep changing, and are too big for the hold. This is their state after the last step. */

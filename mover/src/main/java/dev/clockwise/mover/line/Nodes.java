@@ -57,7 +57,7 @@ public final class Nodes implements AutoCloseable {
      */
     public static Nodes under(
             long version, TopologySource source, Environment environment, UnaryOperator<NodeOptions> options) {
-        return under(version, source, environment, options, () -> {});
+        return under(version, source, environment, options, MOVER, () -> {});
     }
 
     private static Nodes under(
@@ -65,20 +65,22 @@ public final class Nodes implements AutoCloseable {
             TopologySource source,
             Environment environment,
             UnaryOperator<NodeOptions> options,
+            String kind,
             Runnable afterClose) {
         EventLoop loop = environment.loops().get(0);
         Dialer dialer = new Dialer(
                 environment,
                 loop,
                 new LoopFlush(loop),
-                options.apply(NodeOptions.of(MOVER + ProcessHandle.current().pid())),
+                options.apply(NodeOptions.of(kind + ProcessHandle.current().pid())),
                 new Dialer.Shared(source));
         return new Nodes(
                 loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version), afterClose);
     }
 
     /**
-     * Nodes for a command, with an event loop of their own and without a store.
+     * Nodes for a command, with an event loop of their own and without a store. Their names differ from those of a
+     * move, which have the process id right behind {@link #MOVER}.
      *
      * @throws IllegalArgumentException if a node has no Redis address
      */
@@ -88,7 +90,7 @@ public final class Nodes implements AutoCloseable {
                 new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         try {
-            return under(version, source, loops, options, loops::close);
+            return under(version, source, loops, options, MOVER + "visit-", loops::close);
         } catch (RuntimeException e) {
             loops.close();
             throw e;

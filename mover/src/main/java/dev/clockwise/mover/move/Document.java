@@ -28,6 +28,7 @@ final class Document {
 
     private @Nullable Revision own;
     private @Nullable Revision switched;
+    private @Nullable Revision hold;
 
     Document(TopologySource source, String command, Waits waits, Tally tally) {
         this.source = source;
@@ -80,8 +81,14 @@ final class Document {
 
     /** M8. */
     void publishSwitch() {
+        hold = own();
         switched = own().then(own().next().orElseThrow());
         publish(switched);
+    }
+
+    /** The hold before the switch. */
+    Revision hold() {
+        return Objects.requireNonNull(hold);
     }
 
     /** Whether the switch has happened, whatever the store has answered. */

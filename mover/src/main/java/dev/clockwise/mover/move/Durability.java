@@ -5,6 +5,7 @@ import dev.clockwise.mover.line.Stop;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Brings the copy onto the disks of the takers, if a giver has the original on its disk. */
@@ -28,14 +29,14 @@ final class Durability {
         this.tally = job.tally();
     }
 
-    void ensure(Servers servers) {
-        if (waits.each(servers.givers(), Durability::kind).stream().allMatch(Kind.NONE::equals)) {
+    void ensure(List<Line> givers, List<Line> takers) {
+        if (waits.each(givers, Durability::kind).stream().allMatch(Kind.NONE::equals)) {
             return;
         }
         tally.step(Step.PERSIST);
         long start = waits.nanoTime();
         // One at a time: each snapshot forks, and several takers may share a machine.
-        for (Line taker : servers.takers()) {
+        for (Line taker : takers) {
             switch (waits.await(kind(taker))) {
                 case LOG -> waits.pause(SYNC.minus(waits.since(start)));
                 case SNAPSHOTS -> snapshot(taker);

@@ -3,12 +3,15 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.audit.Removal;
 import dev.clockwise.mover.line.Line;
+import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Sides;
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
@@ -18,65 +21,94 @@ import java.util.function.LongPredicate;
  * after a cancel the copies.
  *
  * <p>At the end the fence of each such server is raised above the versions of the move. So a later mover sees where the work
- * is unfinished, and leaves a server alone that has left and has another use now.
+ * is unfinished. In doubt the keys stay, and a {@link Stop} tells why.
  */
 final class Leftovers {
     private static final int MOST_TRIES = 3;
+    private static final String FORCE = ": check that before you use --force";
 
     private final Job job;
     private final Document document;
-
-    Leftovers(Job job) {
-        this.job = job;
-        this.document = job.document();
-    }
+    private final Waits waits;
+    private final Revision last;
+    private final boolean switched;
+    private final Topology present;
+    private final MovingKeys leaving;
 
     /**
-     * Removes what a move has left that ended just now.
+     * What the operator answers for.
      *
-     * @param former the topology by which the leftovers lie
-     * @param present the one that serves
+     * @param named the servers of these topologies belong to the fleet
+     * @param forced so do all others, and the new owners have lost nothing
      */
-    void remove(Topology former, Topology present, KnownKeys known) {
-        remove(former, present, known, fence -> true);
+    record Trust(List<Topology> named, boolean forced) {
+        static Trust in(Topology... named) {
+            return new Trust(List.of(named), false);
+        }
+
+        private boolean covers(Line line) {
+            String server = MovingKeys.server(line.node());
+            return forced
+                    || named.stream()
+                            .flatMap(topology -> topology.nodes().stream())
+                            .anyMatch(node -> MovingKeys.server(node).equals(server));
+        }
+    }
+
+    /** {@code last} is the last document of the move that is not plain. */
+    private Leftovers(Job job, Revision last, boolean switched) {
+        Topology next = last.next().orElseThrow();
+        this.job = job;
+        this.document = job.document();
+        this.waits = job.waits();
+        this.last = last;
+        this.switched = switched;
+        this.present = switched ? next : last.topology();
+        this.leaving = MovingKeys.of(switched ? last.topology() : next, present);
+    }
+
+    /** Removes the originals of a move that has switched just now. Without known keys, the takers save first. */
+    static void removeOriginals(Job job, Revision hold, KnownKeys known) {
+        new Leftovers(job, hold, true).removeAll(known);
+    }
+
+    /** Removes the copies of a move that was cancelled just now. */
+    static void removeCopies(Job job, Revision last) {
+        new Leftovers(job, last, false).removeAll(KnownKeys.NONE);
     }
 
     /** Finishes the removal after the last move, if the topology has not changed since. */
-    void finishEarlier(Revision plain) {
-        Topology present = plain.topology();
+    static void finishEarlier(Job job, Revision plain, Trust trust) {
         Optional<Revision> earlier = Optional.of(plain);
-        while (earlier.filter(each -> serves(each, present)).isPresent()) {
-            earlier = document.entry(earlier.orElseThrow().version() - 1).map(HistoryEntry::revision);
+        while (earlier.filter(each -> serves(each, plain.topology())).isPresent()) {
+            earlier = job.document().entry(earlier.orElseThrow().version() - 1).map(HistoryEntry::revision);
         }
-        earlier.ifPresent(last -> {
-            long first = firstVersionOfMove(last);
-            LongPredicate unfinished = fence -> fence >= first && fence <= last.version();
-            if (plain.completes(last)) {
-                remove(last.topology(), present, KnownKeys.NONE, unfinished);
-            } else if (LastMove.same(last.topology(), present)) {
-                remove(last.next().orElseThrow(), present, KnownKeys.NONE, unfinished);
-            }
-        });
-    }
-
-    /** A fence below it was not raised by this move. It may be the fence of another fleet. */
-    private long firstVersionOfMove(Revision last) {
-        long first = last.version();
-        while (document.entry(first - 1)
-                .flatMap(entry -> entry.revision().next())
-                .isPresent()) {
-            first--;
-        }
-        return first;
+        earlier.filter(last -> plain.completes(last) || LastMove.same(last.topology(), plain.topology()))
+                .map(last -> new Leftovers(job, last, plain.completes(last)))
+                .ifPresent(left -> left.remove(KnownKeys.NONE, left.versionsOfMove(), trust));
     }
 
     static boolean serves(Revision revision, Topology topology) {
         return revision.state() == Revision.State.PLAIN && LastMove.same(revision.topology(), topology);
     }
 
-    private void remove(Topology former, Topology present, KnownKeys known, LongPredicate byFence) {
+    private LongPredicate versionsOfMove() {
+        long version = last.version();
+        while (document.entry(version - 1)
+                .flatMap(entry -> entry.revision().next())
+                .isPresent()) {
+            version--;
+        }
+        long first = version;
+        return fence -> fence >= first && fence <= last.version();
+    }
+
+    private void removeAll(KnownKeys known) {
+        remove(known, fence -> true, Trust.in(leaving.before().topology()));
+    }
+
+    private void remove(KnownKeys known, LongPredicate unfinished, Trust trust) {
         Removal.requireNoCopies(present);
-        MovingKeys leaving = MovingKeys.of(former, present);
         Sides sides = Sides.of(leaving);
         for (int tries = 1; ; tries++) {
             Revision plain = document.read();
@@ -84,7 +116,7 @@ final class Leftovers {
                 throw new Stop(document.changed(plain));
             }
             try (Servers servers = new Servers(job, plain, sides)) {
-                sweep(servers, leaving, plain, known, byFence);
+                new Pass(servers, plain, trust, tries == MOST_TRIES).run(known, unfinished);
                 return;
             } catch (Stop e) {
                 if (!e.isDoubt() || tries == MOST_TRIES) {
@@ -94,27 +126,122 @@ final class Leftovers {
         }
     }
 
-    private void sweep(Servers servers, MovingKeys leaving, Revision plain, KnownKeys known, LongPredicate byFence) {
-        Waits waits = job.waits();
-        List<Line> holders = servers.givers().stream()
-                .filter(line -> byFence.test(waits.await(line.fence())))
-                .toList();
-        if (holders.isEmpty()) {
-            return;
+    /** One try, on lines of its own. Here the givers hold the leftovers, and the takers own these keys. */
+    private final class Pass {
+        private final Servers servers;
+        private final Revision plain;
+        private final Trust trust;
+        private final boolean lastTry;
+        private final Map<Line, Stop> silent;
+
+        /** Why some servers keep their leftovers. */
+        private final List<String> spared = new ArrayList<>();
+
+        Pass(Servers servers, Revision plain, Trust trust, boolean lastTry) {
+            this.servers = servers;
+            this.plain = plain;
+            this.trust = trust;
+            this.lastTry = lastTry;
+            this.silent = servers.silent();
         }
-        servers.requireApart();
-        job.tally().step(Step.REMOVE);
-        AtomicLong deleted = new AtomicLong();
-        waits.meanwhile(() -> {
-            job.tally().removed(deleted.getAndSet(0));
-            document.requireStill(plain);
-            servers.keepAlive();
-        });
-        try {
-            servers.sweep(holders, leaving, known, plain, deleted::addAndGet);
-        } finally {
-            job.tally().removed(deleted.getAndSet(0));
+
+        void run(KnownKeys known, LongPredicate unfinished) {
+            List<Line> holders = servers.givers().stream()
+                    .filter(line -> answers(line) && isToBeSwept(line, unfinished))
+                    .toList();
+            if (!holders.isEmpty()) {
+                servers.requireApart(silent.keySet());
+                if (switched) {
+                    requireSafeCopy(holders, known);
+                }
+                sweep(holders, known);
+            }
+            if (!spared.isEmpty()) {
+                throw new Stop(spared.get(0));
+            }
         }
-        waits.each(holders, line -> line.raiseFence(plain.version()));
+
+        /** A server outside the fleet may have been stopped on purpose. */
+        private boolean answers(Line holder) {
+            Stop silence = silent.get(holder);
+            if (silence != null && trust.covers(holder)) {
+                spare(silence);
+            }
+            return silence == null;
+        }
+
+        private boolean isToBeSwept(Line holder, LongPredicate unfinished) {
+            long fence = waits.await(holder.fence());
+            if (!unfinished.test(fence)) {
+                return false;
+            }
+            if (!trust.covers(holder)) { // another fleet can have the same fence
+                spared.add(Nodes.place(holder.node()) + " is not in the fleet and may have another use now" + FORCE);
+                return false;
+            }
+            // A silent owner may be this very server. But a move raises no fence before it has found its servers apart.
+            Optional<Stop> silence = silenceOfAnOwner().filter(any -> !versionsOfMove().test(fence));
+            silence.ifPresent(this::spare);
+            return silence.isEmpty();
+        }
+
+        private Optional<Stop> silenceOfAnOwner() {
+            return servers.takers().stream().filter(silent::containsKey).findFirst().map(silent::get);
+        }
+
+        private void spare(Stop silence) {
+            if (silence.isDoubt() && !lastTry) {
+                throw silence;
+            }
+            spared.add(String.valueOf(silence.getMessage()));
+        }
+
+        /** A restart and a flush end the fence of the hold. Whoever writes it again knows a later version. */
+        private void requireSafeCopy(List<Line> holders, KnownKeys known) {
+            silenceOfAnOwner().ifPresent(silence -> {
+                throw silence;
+            });
+            for (Line owner : servers.takers()) {
+                if (!trust.forced() && !waits.await(owner.hasFenceOfThisRun(last.version()))) {
+                    throw new Stop("node " + owner.node().quotedId() + " seems to have been restarted or flushed, and"
+                            + " the originals may be the only copies (see docs/moving.md)" + FORCE);
+                }
+            }
+            if (known.equals(KnownKeys.NONE)) {
+                waits.meanwhile(servers::keepAlive);
+                new Durability(job).ensure(holders, servers.takers());
+            }
+        }
+
+        private void sweep(List<Line> holders, KnownKeys known) {
+            job.tally().step(Step.REMOVE);
+            List<Line> owners = switched ? servers.takers() : List.of();
+            waits.each(owners, line -> line.ask("PING"));
+            document.read(); // Whoever wants to change the topology from now on sees these lines.
+            AtomicLong deleted = new AtomicLong();
+            waits.meanwhile(() -> {
+                job.tally().removed(deleted.getAndSet(0));
+                document.requireStill(plain);
+                servers.keepAlive();
+            });
+            try {
+                servers.sweep(holders, leaving, known, plain, batch -> {
+                    deleted.addAndGet(batch);
+                    owners.forEach(Leftovers::requireUnbroken);
+                });
+            } finally {
+                job.tally().removed(deleted.getAndSet(0));
+            }
+            // While originals are left, their owners keep the fence of the hold.
+            waits.each(
+                    holders.stream().filter(line -> spared.isEmpty() || !owners.contains(line)).toList(),
+                    line -> line.raiseFence(plain.version()));
+        }
+    }
+
+    private static void requireUnbroken(Line owner) {
+        if (owner.isBroken()) {
+            throw Stop.doubt("the connection to node " + owner.node().quotedId() + " was lost");
+        }
     }
 }

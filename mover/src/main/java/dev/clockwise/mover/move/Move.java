@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Move {
     private static final int MOST_HOLDS = 5;
     private static final int MOST_PAUSES = 10;
+    private static final int LISTED = 5;
     private static final Duration BACKOFF = Duration.ofMillis(250);
 
     private final Document document;
@@ -36,6 +38,8 @@ final class Move {
 
     /** The big keys whose writes wait. */
     private final List<byte[]> paused = new ArrayList<>();
+
+    private boolean hasBigKeys;
 
     private Move(Job job, Revision begun, MovingKeys moving, Servers servers) {
         this.job = job;
@@ -74,7 +78,7 @@ final class Move {
 
     private void run() {
         waits.meanwhile(this::lookAround);
-        servers.requireApart();
+        servers.requireApart(Set.of());
 
         tally.step(Step.CLEAN);
         seal.againstMovers(begun.version()); // M2
@@ -85,7 +89,7 @@ final class Move {
         waits.await(copier.copy()); // M4
         tally.step(Step.COMPARE);
         tally.compared(waits.await(copier.compare()));
-        new Durability(job).ensure(servers);
+        new Durability(job).ensure(servers.givers(), servers.takers());
         rehearseHold();
 
         for (int holds = 1; holds <= MOST_HOLDS; holds++) {
@@ -100,7 +104,7 @@ final class Move {
             if (waits.isDoneWithin(lastCopy, expected.plus(graceForLastCopy(holds))) && waits.await(lastCopy)) {
                 tally.step(Step.SWITCH);
                 document.publishSwitch(); // M8. The copier rests, and gets no more work.
-                persistPausedKeys();
+                secureCopy();
                 return;
             }
             giveUpHold(lastCopy);
@@ -140,21 +144,34 @@ final class Move {
                 throw new Stop("the big key " + restless.get(0).name() + " still changes after " + MOST_PAUSES
                         + " pauses: look for a client that writes it without a router");
             }
+            Duration time = restless.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus);
+            tellOfBigKeys();
+            tally.note("the writes of big keys that keep changing will wait for about " + Wording.count(time.toMillis())
+                    + " ms: " + Wording.list(restless.stream().map(BigKey::name).toList(), LISTED));
             tally.step(Step.PAUSE);
             restless.forEach(big -> paused.add(big.key()));
-            pauseFor(restless.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus));
+            pauseFor(time);
             seal.awaitHeard(document.own().version(), begun.version());
             waits.await(copier.copyBig());
             waits.await(copier.catchUp());
         }
     }
 
-    /** They were copied after all others, so the disks lack them. Their originals stay until that is mended. */
-    private void persistPausedKeys() {
+    /** The originals stay if a taker was lost in the switch. And its disk may have only a part of a big key. */
+    private void secureCopy() {
         waits.meanwhile(servers::keepAlive);
-        if (!paused.isEmpty()) {
-            new Durability(job).ensure(servers);
+        waits.each(servers.takers(), line -> line.ask("PING"));
+        tellOfBigKeys();
+        if (hasBigKeys) {
+            new Durability(job).ensure(servers.givers(), servers.takers());
         }
+    }
+
+    private void tellOfBigKeys() {
+        copier.takeNewBigKeys(big -> {
+            hasBigKeys = true;
+            job.options().progress().found(big);
+        });
     }
 
     private void pauseFor(Duration time) {
@@ -180,6 +197,7 @@ final class Move {
 
     private void tellAndLookAround() {
         tally.copied(copier.progress());
+        tellOfBigKeys();
         lookAround();
     }
 

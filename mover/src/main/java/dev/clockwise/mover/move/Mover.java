@@ -3,12 +3,14 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.audit.Removal;
 import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.move.Leftovers.Trust;
 import dev.clockwise.mover.move.Outcome.End;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -57,14 +59,14 @@ public final class Mover implements AutoCloseable {
             Removal.requireNoCopies(after);
             Revision found = job.document().read();
             if (LastMove.same(found.topology(), after)) {
-                return end(job, End.MOVED, clear(job, found));
+                return end(job, End.MOVED, clear(job, found, Trust.in(before, after)));
             }
             if (!LastMove.same(found.topology(), before)) {
                 return end(
                         job, End.FAILED, job.document().changed(found) + ": plan the move again; nothing was changed");
             }
             if (found.next().filter(next -> LastMove.same(next, after)).isEmpty()) {
-                Optional.ofNullable(clear(job, found))
+                Optional.ofNullable(clear(job, found, Trust.in(before, after)))
                         .ifPresent(problem -> job.tally().note("of the move before, " + problem));
             }
             return attempts(job, moving);
@@ -73,7 +75,20 @@ public final class Mover implements AutoCloseable {
 
     /** Ends the move that is under way, and removes its copies. Without one, it finishes the removal after the last. */
     public Outcome cancel() {
-        return run(job -> end(job, End.CANCELLED, clear(job, job.document().read())));
+        return cancel(false);
+    }
+
+    private Outcome cancel(boolean forced) {
+        return run(job -> {
+            Revision found = job.document().read();
+            List<Topology> named = List.of(found.topology(), found.next().orElse(found.topology()));
+            return end(job, End.CANCELLED, clear(job, found, new Trust(named, forced)));
+        });
+    }
+
+    /** Like {@link #cancel()}. It also deletes at servers outside the fleet, and after a restart of a new owner. */
+    public Outcome cancelByForce() {
+        return cancel(true);
     }
 
     /**
@@ -139,7 +154,7 @@ public final class Mover implements AutoCloseable {
             }
         }
         KnownKeys originals = moved;
-        return end(job, End.MOVED, removal(() -> new Leftovers(job).remove(before, after, originals))); // M9
+        return end(job, End.MOVED, removal(() -> Leftovers.removeOriginals(job, document.hold(), originals))); // M9
     }
 
     private Outcome giveWay(Job job, Revision found, Topology before, Topology after) {
@@ -153,15 +168,19 @@ public final class Mover implements AutoCloseable {
 
     /** Ends this mover's own move. Gives why leftovers remain, or null. */
     private @Nullable String giveUp(Job job, Revision found, Topology target) {
-        return job.document().isUntouched() || job.tally().attempts() == 0 ? null : abandon(job, found, target);
+        if (job.document().isUntouched() || job.tally().attempts() == 0) {
+            return null;
+        }
+        long last = found.next().isPresent() ? found.version() : Math.max(0, found.version() - 1);
+        return abandon(job, found, found.thenCopying(target).withVersion(last));
     }
 
     /** Ends the move of another, and removes what the last move has left. Gives why leftovers remain, or null. */
-    private @Nullable String clear(Job job, Revision found) {
+    private @Nullable String clear(Job job, Revision found, Trust trust) {
         Revision now = found;
         for (int tries = 1; now.next().isPresent(); tries++) {
             try {
-                return abandon(job, now, now.next().get());
+                return abandon(job, now, now);
             } catch (Stop e) {
                 now = job.document().read();
                 if (tries == MOST_ATTEMPTS || !now.topology().equals(found.topology())) {
@@ -170,16 +189,16 @@ public final class Mover implements AutoCloseable {
             }
         }
         Revision plain = now;
-        return removal(() -> new Leftovers(job).finishEarlier(plain));
+        return removal(() -> Leftovers.finishEarlier(job, plain, trust));
     }
 
-    private @Nullable String abandon(Job job, Revision found, Topology target) {
+    /** {@code last} is the last document of the move that is not plain. */
+    private @Nullable String abandon(Job job, Revision found, Revision last) {
         if (found.state() != Revision.State.PLAIN) {
             job.tally().step(Step.CANCEL);
             job.document().publish(found.then(found.topology()));
         }
-        return removal(
-                () -> waits.despiteOneStop(() -> new Leftovers(job).remove(target, found.topology(), KnownKeys.NONE)));
+        return removal(() -> waits.despiteOneStop(() -> Leftovers.removeCopies(job, last)));
     }
 
     private static @Nullable String removal(Runnable work) {

@@ -1,5 +1,6 @@
 package dev.clockwise.mover.move;
 
+import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copied;
 
 /** Hears how a move goes on. It is called on the thread of the move, so a slow listener makes the hold longer. */
@@ -9,6 +10,9 @@ public interface Progress {
 
     /** How far the copy has come. It is told some five times a second. */
     default void copied(Copied copied) {}
+
+    /** The copy has met a big key. This is told before its writes wait. The same key may come again. */
+    default void found(BigKey key) {}
 
     /** So many leftover keys were deleted until now. */
     default void removed(long keys) {}

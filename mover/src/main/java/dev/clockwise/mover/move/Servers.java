@@ -14,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -61,9 +63,21 @@ final class Servers implements AutoCloseable {
                 .toList();
     }
 
+    /** The lines that get no answer, each with the reason. */
+    Map<Line, Stop> silent() {
+        Map<Line, Stop> silent = new ConcurrentHashMap<>();
+        job.waits().each(all(), line -> line.ask("PING").handle((pong, problem) -> {
+            if (problem != null && problem.getCause() instanceof Stop stop) {
+                silent.put(line, stop);
+            }
+            return line;
+        }));
+        return silent;
+    }
+
     /** Call it before a deletion: that must not reach the owner of the key by another name, or by replication. */
-    void requireApart() {
-        List<Line> all = all();
+    void requireApart(Set<Line> except) {
+        List<Line> all = all().stream().filter(line -> !except.contains(line)).toList();
         List<String> runIds = job.waits().each(all, line -> line.field("server", "run_id"));
         List<String> roles = job.waits().each(all, line -> line.field("replication", "role"));
         for (int i = 0; i < all.size(); i++) {

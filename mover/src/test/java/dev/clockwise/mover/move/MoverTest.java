@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.audit.Audit;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.move.Outcome.End;
 import dev.clockwise.placement.ModuloRule;
@@ -40,6 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -72,6 +76,7 @@ class MoverTest {
     private final Topology two = Topology.of(a, b);
     private final Topology three = two.plus(c);
     private final Map<Step, Consumer<Mover>> faults = new LinkedHashMap<>();
+    private final List<String> bigKeys = new ArrayList<>();
     private TopologySource source = new FixedTopologySource(two);
     private Duration patience = LONG;
 
@@ -93,6 +98,7 @@ class MoverTest {
     @BeforeEach
     void fill(@TempDir Path folder) throws IOException {
         faults.clear();
+        bigKeys.clear();
         patience = LONG;
         for (Talk talk : talks.values()) {
             talk.send("CONFIG", "SET", "save", "");
@@ -147,9 +153,12 @@ class MoverTest {
     void aBigKeyThatChangesAtTheLastMomentIsPausedAndTheCopyIsKept() {
         String big = unusedKey(a, c);
         ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        faults.put(Step.SEAL, mover -> ask(a, "HSET " + big + " late 1"));
+        Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        faults.put(Step.PAUSE, mover -> assertThat(bigKeys).containsExactly(big));
         Outcome outcome = assertEnds(End.MOVED, move(three));
         assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was given up"));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains(big) && note.contains("will wait"));
         assertThat(outcome.attempts()).isOne();
         assertThat(ask(c, "HLEN " + big)).isEqualTo(":50001\r\n");
 
@@ -205,7 +214,7 @@ class MoverTest {
     void theNextMoverEndsTheWorkOfADeadOne(Step step) {
         Topology replaced = two.with(b.withAddress(c.address()));
         die(step, replaced);
-        assertEnds(End.MOVED, move(replaced));
+        assertEnds(End.MOVED, run(source, mover -> mover.move(two, replaced)));
         assertServes(replaced);
 
         ask(b, "SET " + keysOf(two, b).get(0) + " other");
@@ -214,15 +223,112 @@ class MoverTest {
                 .isZero();
     }
 
-    @Test
-    void aServerThatHasJoinedAYoungerFleetIsLeftAlone() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aServerThatHasJoinedAnotherFleetIsLeftAlone(int versionsBehind) throws IOException {
         assertEnds(End.MOVED, move(two.minus("b")));
         String runId = ask(b, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+        String fence = Fence.text(source.current().version() - versionsBehind, runId);
+        String key = keysOf(two, b).get(0);
         try (Talk other = servers.get(1).connect()) {
-            other.send("MSET", Fence.KEY, Fence.text(1, runId), keysOf(two, b).get(0), "other");
+            other.send("MSET", Fence.KEY, fence, key, "other");
             other.read();
         }
         assertThat(run(source, Mover::cancel).removed()).isZero();
+        assertEnds(End.MOVED, move(three.minus("b")));
+        assertThat(ask(b, "GET " + key)).contains("other");
+    }
+
+    @Test
+    void aServerOutsideTheFleetIsCleanedOnlyByForce() {
+        die(Step.REMOVE, two.minus("b"));
+        assertThat(run(source, Mover::cancel).problem()).contains(Nodes.place(b), "--force");
+        assertEnds(End.CANCELLED, run(source, Mover::cancelByForce));
+        assertServes(two.minus("b"));
+    }
+
+    @Test
+    void aCancelDeletesTheCopiesWhileAGiverIsDead() throws IOException {
+        try (FaultProxy mortal = FaultProxy.start(servers.get(1).port())) {
+            Topology before = two.with(b.withAddress("127.0.0.1:" + mortal.port()));
+            publish(before, "apply");
+            die(Step.HOLD, before.plus(c));
+        }
+        assertEnds(End.CANCELLED, run(source, Mover::cancel));
+        assertThat(ask(c, "KEYS k*")).startsWith("*0");
+    }
+
+    @Test
+    void aTakerMayBeTheSilentGiverUnderAnotherName() {
+        publish(two.with(b.withAddress("127.0.0.1:1")), "apply");
+        Revision now = source.current();
+        source.propose(now.version(), now.thenCopying(two), "a mover that died at once")
+                .toCompletableFuture()
+                .join();
+        assertThat(run(source, Mover::cancel).removed()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SWITCH", "REMOVE"})
+    @SuppressWarnings("try") // the server is to end early
+    void theOriginalsStayAfterATakerHasRestarted(Step step) throws Exception {
+        try (RedisServer first = RedisServer.start();
+                FaultProxy address = FaultProxy.start(first.port())) {
+            faults.put(step, mover -> {
+                address.target(servers.get(2).port());
+                first.close();
+            });
+            Outcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
+            assertThat(outcome.end()).isEqualTo(End.MOVED);
+            assertThat(outcome.removed()).isZero();
+            assertThat(outcome.problem()).contains("node \"c\"");
+            assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
+            assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
+        }
+    }
+
+    @Test
+    void theDeathOfATakerEndsTheRemoval() throws Exception {
+        RedisServer taker = RedisServer.start();
+        Progress killing = new Progress() {
+            @Override
+            public void removed(long keys) {
+                taker.close();
+            }
+        };
+        Topology after = two.plus(c.withAddress("127.0.0.1:" + taker.port()));
+        MoveOptions slow = MoveOptions.of("move")
+                .withThrottle(new Throttle(Throttle.DEFAULT.delay(), 2, 0))
+                .withProgress(killing)
+                .withNodes(MoverTest::patient);
+        try (taker;
+                Mover mover = Mover.open(source, slow)) {
+            die(Step.REMOVE, after);
+            Outcome outcome = mover.cancel();
+            assertThat(outcome.problem()).contains("node \"c\"");
+            assertThat(outcome.removed()).isLessThan(keysOf(three, c).size());
+        }
+    }
+
+    @Test
+    void aMoveShutsOutAnAuditThatIsAboutToDelete() {
+        ask(a, "SET " + keysOf(two, b).get(0) + " stray");
+        Revision plain = source.current();
+        AtomicLong checks = new AtomicLong();
+        BooleanSupplier lateCheck = () -> {
+            if (checks.incrementAndGet() == 3) { // the last check before the first batch
+                assertEnds(End.MOVED, move(two.minus("b")));
+            }
+            return true;
+        };
+        try (Audit audit = Audit.walk(plain, Placement.of(two), 1000, MoverTest::patient)) {
+            assertThat(audit.removal(lateCheck, true).run(() -> true).stopped()).contains("MULTI failed");
+        }
+        try (Audit late = Audit.walk(plain, Placement.of(two), 1000, MoverTest::patient)) {
+            assertThat(late.counts().get(0).problem()).contains("fenced");
+            assertThat(late.removal(() -> true, true).run(() -> true).removed()).isZero();
+        }
+        assertServes(two.minus("b"));
     }
 
     @Test
@@ -327,13 +433,39 @@ class MoverTest {
 
     @Test
     void theCopyIsSavedBeforeTheHold() throws IOException {
+        useSnapshots();
+        faults.put(Step.HOLD, mover -> assertSaved(c));
+        assertEnds(End.MOVED, move(three));
+    }
+
+    @Test
+    void aBigKeyThatWasCopiedInTheHoldIsSavedBeforeItsOriginalGoes() throws IOException {
+        useSnapshots();
+        String big = unusedKey(a, c);
+        ask(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        faults.put(Step.SEAL, mover -> ask(a, "HSET " + big + " late 1"));
+        faults.put(Step.REMOVE, mover -> assertSaved(c));
+        assertEnds(End.MOVED, move(three));
+    }
+
+    @Test
+    void theNextMoverSavesBeforeItDeletesOriginals() throws IOException {
+        die(Step.REMOVE, three);
+        useSnapshots();
+        faults.put(Step.REMOVE, mover -> assertSaved(c));
+        assertEnds(End.CANCELLED, run(source, Mover::cancel));
+    }
+
+    private void useSnapshots() throws IOException {
         for (Talk talk : talks.values()) {
             talk.send("CONFIG", "SET", "save", "3600 1");
             talk.read();
         }
-        faults.put(
-                Step.HOLD, mover -> assertThat(ask(c, "INFO persistence")).containsPattern("since_last_save:[01]\r"));
-        assertEnds(End.MOVED, move(three));
+    }
+
+    /** Only the fence may have changed since. */
+    private void assertSaved(Node node) {
+        assertThat(ask(node, "INFO persistence")).containsPattern("since_last_save:[01]\r");
     }
 
     /** Repeats commands that count through a router. Each reply must be the next number. */
@@ -397,6 +529,11 @@ class MoverTest {
             @Override
             public void step(Step step) {
                 Optional.ofNullable(faults.remove(step)).ifPresent(fault -> fault.accept(running.get()));
+            }
+
+            @Override
+            public void found(BigKey key) {
+                bigKeys.add(key.name());
             }
         };
         try (Mover mover = Mover.open(

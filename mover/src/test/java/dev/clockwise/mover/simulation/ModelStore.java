@@ -115,6 +115,10 @@ final class ModelStore {
                 if (sabotage.accepts(program, version == expected)) {
                     publish(program.toString(), command, version == expected ? next : next.withVersion(version + 1));
                     reply(confirmations, answer::complete);
+                } else if (version == expected) {
+                    reply(
+                            confirmations,
+                            found -> answer.completeExceptionally(new StoreException(name(), "it forbids the write")));
                 } else {
                     reply(
                             confirmations,
