@@ -70,7 +70,7 @@ class BadInputTest {
                     plan --nodes a --add c=-1           | clockwise plan: weight of node "c" must be from 0 to 1000000000 with at most 9 decimals (was -1): give one such as 2.5, or 0 to drain the node
                     plan --nodes a --zone a=            | clockwise plan: --zone of node "a" must not be empty: write it as a=ZONE
                     plan --nodes a --address a=         | clockwise plan: --address of node "a" must not be empty: write it as a=redis://HOST:PORT
-                    plan --nodes a --address b=s3cret   | clockwise plan: --address must be ID=ADDRESS, with the id of a node of the topology: name one that is
+                    plan --nodes a --address b=s3cret   | clockwise plan: --address or --replace must be ID=ADDRESS, with the id of a node of the topology: name one that is
                     plan --nodes a --address a=x --address a=y | clockwise plan: --address names node "a" twice: name it once
                     plan --nodes a,b --weight a=2 --weight a=3 | clockwise plan: --weight names node "a" twice: name it once
                     plan --nodes a,b --zone a=x --zone a=y | clockwise plan: --zone names node "a" twice: name it once

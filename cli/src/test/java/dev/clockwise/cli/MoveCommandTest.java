@@ -171,6 +171,15 @@ class MoveCommandTest {
     }
 
     @Test
+    void aReverseDoesNotDeleteTheOnlyCopies() throws Exception {
+        run(0, "move --yes " + replace);
+        ask(first, "SET k1 original");
+        assertThat(run(1, "move --reverse").text()).contains("warning (not-empty)");
+        ask(second, "FLUSHALL");
+        assertThat(run(1, "move --reverse --yes").text()).contains("risk (not-empty)", "restarted or flushed");
+    }
+
+    @Test
     void wrongArgumentsAreToldInOneLine() throws Exception {
         Map.of(
                         "move", "name either",
@@ -179,6 +188,7 @@ class MoveCommandTest {
                         "move --add b", "--address b=redis://HOST:PORT",
                         "move --replace a=embedded", "no up of yours",
                         "move --replace a=ftp://u:secret@h", "address",
+                        "move --replace a", "--replace must be",
                         "move --remove a", "no node of positive weight",
                         "move --reverse --throttle 5", "with its unit")
                 .forEach((line, error) -> assertThat(run(2, line).err())

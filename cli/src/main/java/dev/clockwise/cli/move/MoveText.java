@@ -130,7 +130,9 @@ final class MoveText {
                     + Wording.plural(outcome.compared(), "value") + ", deleted "
                     + Wording.plural(outcome.removed(), "leftover key") + ". The topology is at version "
                     + outcome.revision().version() + ".");
-            terminal.line("To go back: " + command(origin, "--reverse"));
+            if (outcome.problem() == null) {
+                terminal.line("To go back: " + command(origin, "--reverse"));
+            }
         } else {
             terminal.line(Styled.bold("The move is cancelled."), " The old owners serve all keys. " + deleted);
         }

@@ -153,7 +153,7 @@ public final class ChangeOptions {
                 .filter(node -> change.startsWith(node.id() + "="))
                 .max(Comparator.comparingInt(node -> node.id().length()))
                 .orElseThrow(() -> new Fault(
-                        ADDRESS + " must be ID=ADDRESS, with the id of a node of the topology: name one that is"));
+                        ADDRESS + " or --replace must be ID=ADDRESS, with the id of a node of the topology: name one that is"));
     }
 
     private static Node at(Node node, String address) {

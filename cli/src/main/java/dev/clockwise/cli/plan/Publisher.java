@@ -97,8 +97,8 @@ public final class Publisher {
             return;
         }
         Remover.at(next.topology(), source).ifPresent(remover -> {
-            throw new Fault("a move still deletes keys at node " + remover.node().quotedId() + " (process "
-                    + remover.process() + " from " + remover.address()
+            throw new Fault("a move still deletes keys (process " + remover.process() + ", connected to node "
+                    + remover.node().quotedId() + " from " + remover.address()
                     + "), and could delete new writes: stop it with Ctrl-C, or wait for its end; nothing was written");
         });
         Runnable proposal = () -> {

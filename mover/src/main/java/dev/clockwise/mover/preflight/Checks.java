@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Judges the surveys of a move. It asks no server. For one use. */
@@ -31,7 +31,7 @@ final class Checks {
     private final List<Survey> givers;
     private final List<Survey> takers;
     private final Predicate<Node> wasOurs;
-    private final BooleanSupplier changedWithoutMove;
+    private final Supplier<Optional<String>> whyOnlyCopies;
     private final List<Finding> findings = new ArrayList<>();
 
     /** {@code wasOurs} tells whether a recent document names the server of a node. */
@@ -40,12 +40,12 @@ final class Checks {
             List<Survey> givers,
             List<Survey> takers,
             Predicate<Node> wasOurs,
-            BooleanSupplier changedWithoutMove) {
+            Supplier<Optional<String>> whyOnlyCopies) {
         this.present = present;
         this.givers = givers;
         this.takers = takers;
         this.wasOurs = wasOurs;
-        this.changedWithoutMove = changedWithoutMove;
+        this.whyOnlyCopies = whyOnlyCopies;
     }
 
     List<Finding> run() {
@@ -244,14 +244,17 @@ final class Checks {
                 + " at " + taker;
         if ((doomed > 0 || !taker.keys().isWhole()) && !wasOurs.test(taker.node())) {
             add(RISK, "not-empty", deletes + ", which is new here and not empty: check its address, or empty it");
-        } else if (doomed > 0 && changedWithoutMove.getAsBoolean()) {
-            add(
-                    RISK,
-                    "not-empty",
-                    deletes + ", which may be the only copies, because the last change was no move:"
-                            + " to serve them again, use topology rollback");
         } else if (doomed > 0) {
-            add(WARNING, "not-empty", deletes + ": an earlier change has left them, and no router serves them");
+            Optional<String> why = whyOnlyCopies.get();
+            if (why.isPresent()) {
+                add(
+                        RISK,
+                        "not-empty",
+                        deletes + ", which may be the only copies, because " + why.get()
+                                + ": to serve them again, use topology rollback");
+            } else {
+                add(WARNING, "not-empty", deletes + ": an earlier change has left them, and no router serves them");
+            }
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -84,7 +85,9 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         givers,
                         takers,
                         node -> wasOurs(node, source, present),
-                        () -> changedWithoutMove(source))
+                        () -> changedWithoutMove(source)
+                                ? Optional.of("the last change was no move")
+                                : lossSinceSwitch(source, present, options))
                 .run());
         return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
     }
@@ -143,6 +146,26 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 || source.history(present.version() - RECENT, present.version()).stream()
                         .map(HistoryEntry::revision)
                         .anyMatch(names);
+    }
+
+    /** Tells of a server that took keys in the last move, and has not kept the fence of its hold. */
+    private static Optional<String> lossSinceSwitch(
+            TopologySource source, Revision present, UnaryOperator<NodeOptions> options) {
+        long hold = present.version() - 1;
+        List<Node> owners = source.history(hold, hold).stream()
+                .map(HistoryEntry::revision)
+                .filter(present::completes)
+                .flatMap(last -> Sides.of(MovingKeys.of(last.topology(), present.topology())).takers().stream())
+                .toList();
+        try (Nodes nodes = Nodes.open(owners, present.version(), options)) {
+            return owners.stream()
+                    .filter(node -> !nodes.line(node)
+                            .hasFenceOfThisRun(hold)
+                            .exceptionally(silent -> false)
+                            .join())
+                    .findFirst()
+                    .map(node -> "node " + node.quotedId() + " may have been restarted or flushed since the last move");
+        }
     }
 
     /** Whether the topology has changed since the last move, or since the history begins. */

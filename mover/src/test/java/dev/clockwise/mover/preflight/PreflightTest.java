@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -209,7 +210,7 @@ class PreflightTest {
                                     List.of(survey(old, from, none)),
                                     List.of(survey(heir, to, none)),
                                     node -> true,
-                                    () -> false)
+                                    Optional::empty)
                             .run().stream()
                                     .filter(finding -> finding.name().equals("version"))
                                     .map(finding -> finding.level().name())
