@@ -42,8 +42,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What the tests' JVM gets; JaCoCo puts its agent in front. -->
-    <argLine/>
+    <!-- What the tests' JVM gets; JaCoCo puts its agent in front. Most tests end too soon to gain from the optimizing compiler. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</argLine>
+    <!-- More of that, which depends on the machine. -->
+    <test.pages/>
     <!-- javac lint categories that only newer JDKs know: see the profile jdk-21. -->
     <lint.newer/>
     <!-- The least share of core's lines that its tests must run. -->
@@ -432,7 +434,7 @@
           <configuration>
             <!-- Late (@): the agent is only known once JaCoCo has run. -->
             <!-- etcd ends its errors with HTTP trailers, which trip an assertion in the JDK's client. -->
-            <argLine>@{argLine} -da:jdk.internal.net.http...</argLine>
+            <argLine>@{argLine} ${test.pages} -da:jdk.internal.net.http...</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

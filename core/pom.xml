@@ -15,6 +15,8 @@
   <properties>
     <!-- Most modules wait for this one, so its tests use two cores. -->
     <forkCount>2</forkCount>
+    <!-- Its long tests compute much, so they get the optimizing compiler. -->
+    <argLine>-XX:+UseParallelGC</argLine>
   </properties>
 
   <dependencies>

@@ -9,6 +9,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.store.Store;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -54,6 +58,25 @@ class MoveMeasures {
             for (int port : FreePorts.take(routers)) {
                 site.startRouter("router-" + port, port, source, "").program().awaitLine("serving");
                 ports.add(port);
+            }
+        }
+
+        /** Routers and stores in service have run for long. New ones would compile their code during the moves. */
+        void runIn() throws IOException {
+            if (source.startsWith("zk:")) {
+                try (Store store = Stores.open(source + "-other")) {
+                    for (long i = 1; i <= 3_000 / SCALE; i++) {
+                        byte[] bytes = new byte[500];
+                        store.replace(store.read().orElse(null), bytes, Map.of(i, bytes), Set.of(i - 1));
+                    }
+                }
+            }
+            for (int port : ports) {
+                try (Talk talk = new Talk(port)) {
+                    for (String write : FEW.writes(key -> true)) {
+                        talk.ask(write);
+                    }
+                }
             }
         }
 
@@ -137,6 +160,7 @@ class MoveMeasures {
         for (String store : List.of("ZooKeeper", "etcd", "file")) {
             try (Stage stage = new Stage()) {
                 stage.start(store, 3, FEW);
+stage.runIn();
                 List<Probe> probes = new ArrayList<>();
                 while (probes.size() < 3) {
                     probes.add(stage.probe(probes.size(), FEW.writes(stage.site.movingKeys()), 1));
@@ -171,7 +195,8 @@ class MoveMeasures {
                 "move | took, s | p50 without | p50 with | p99 without | p99 with | rise of p99 | longest with | errors so far");
         try (Stage stage = new Stage()) {
             stage.start("file", 1, MILLION);
-            Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
+            stage.runIn();
+Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
             warmUp();
             for (int i = 0; i < 2 * ROUNDS; i++) {
                 Probe.Span calm = rest(3);
@@ -229,6 +254,7 @@ class MoveMeasures {
                 "move | took, s | keys that stay | other keys that move | the hash | errors so far");
         try (Stage stage = new Stage()) {
             stage.start("ZooKeeper", 1, FEW);
+stage.runIn();
             Predicate<String> moves = stage.site.movingKeys();
             String hash = Stream.iterate(0, i -> i + 1)
                     .map(i -> "hash:" + i)
@@ -261,7 +287,7 @@ class MoveMeasures {
     /** Collects the garbage of the preparation, and gives the routers time to compile. */
     private static void warmUp() throws InterruptedException {
         System.gc();
-        rest(6);
+        rest(3);
     }
 
     private static Probe.Span rest(int seconds) throws InterruptedException {

@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param bytesPerSecond 0 for no limit
  */
 public record Throttle(Duration delay, long keysPerSecond, long bytesPerSecond) {
-    /** A delay of 0.4 ms, and no other limit. */
-    public static final Throttle DEFAULT = new Throttle(Duration.ofNanos(400_000), 0, 0);
+    /** A delay of 0.25 ms, and no other limit. */
+    public static final Throttle DEFAULT = new Throttle(Duration.ofNanos(250_000), 0, 0);
 
     /** Checks the limits. */
     public Throttle {

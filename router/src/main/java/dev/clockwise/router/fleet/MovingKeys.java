@@ -55,7 +55,7 @@ public final class MovingKeys {
      * run ids before you delete a key. This parses the address: do not call it for each key.
      */
     public static String server(Node node) {
-        return NodeAddress.of(node).toString().toLowerCase(Locale.ROOT);
+        return NodeAddress.of(node).toString().toLowerCase(Locale.ROOT).intern(); // It is compared for each key.
     }
 
     /** The placement before the move. */

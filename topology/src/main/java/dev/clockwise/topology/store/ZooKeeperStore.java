@@ -17,6 +17,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -187,12 +188,24 @@ public final class ZooKeeperStore extends EnsembleStore {
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
         return afterSync(session -> {
             if (watchedSession != session.getSessionId()) {
-                session.addWatch(address.path(), event -> watcher.onChange(), AddWatchMode.PERSISTENT);
+                session.addWatch(address.path(), event -> bring(session, watcher), AddWatchMode.PERSISTENT);
                 watchedSession = session.getSessionId();
             }
             Stat stat = session.exists(address.path(), false);
             return stat == null ? 0 : stat.getMzxid();
         });
+    }
+
+    /** The member that tells of a change has it already. So this read needs no sync, and a hold ends sooner. */
+    private void bring(ZooKeeper session, Watcher watcher) {
+        AsyncCallback.DataCallback tell = (code, path, context, bytes, stat) -> {
+            if (code == KeeperException.Code.OK.intValue() && bytes != null) {
+                watcher.onWritten(new Content(bytes, stat.getMzxid()));
+            } else {
+                watcher.onChange();
+            }
+        };
+        session.getData(address.path(), false, tell, null);
     }
 
     /** Makes a call after the member has caught up with its leader. A session keeps its order, so both leave at once. */

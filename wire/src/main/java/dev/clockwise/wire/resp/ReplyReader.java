@@ -29,6 +29,8 @@ public final class ReplyReader {
      */
 
     private static final int NONE = -1;
+    private static final int FEW = 4;
+    private static final int CR_LF = '\r' | '\n' << 8;
     private static final int LONGER_THAN_A_LENGTH = 32;
 
     private final int frameBytes;
@@ -130,6 +132,9 @@ public final class ReplyReader {
     /** Reads a line; false where it has not arrived whole. */
     private boolean readLine(ByteBuf in) {
         int start = in.readerIndex();
+        if (lacking > FEW && searched == 0) {
+            passShortBlobs(in, start);
+        }
         int from = start + at;
         if (from == in.writerIndex()) {
             return false;
@@ -156,6 +161,34 @@ public final class ReplyReader {
             default -> lacking--;
         }
         return true;
+    }
+
+    /**
+     * A short cut through long lists, with one read for each blob of 1 to 999 bytes. A read has the CR LF behind one value
+     * and the length of the next. All else is left to the usual way, also the last value.
+     */
+    private void passShortBlobs(ByteBuf in, int start) {
+        int limit = Math.min(in.writerIndex() - start, frameBytes) - Long.BYTES;
+        long head = at <= limit ? in.getLongLE(start + at) : 0;
+        while (lacking > 1 && (byte) head == '$' && (byte) (head >> 8) != '0') {
+            int length = 0;
+            int digits = 0;
+            for (head >>>= 8; digits < 3 && (byte) head >= '0' && (byte) head <= '9'; head >>>= 8) {
+                length = 10 * length + (byte) head - '0';
+                digits++;
+            }
+            int bytes = 1 + digits + 2 + length;
+            if (digits == 0 || (short) head != CR_LF || bytes > limit - at) {
+                return;
+            }
+            head = in.getLongLE(start + at + bytes);
+            if ((short) head != CR_LF) {
+                return;
+            }
+            head >>>= 16;
+            at += bytes + 2;
+            lacking--;
+        }
     }
 
     /** The index of the next CR LF; negative until it arrives. An error of Redis may hold a CR or an LF alone. */

@@ -217,14 +217,34 @@ public final class RequestReader {
         for (byte[] argument : arguments) {
             size += argument.length + 16;
         }
-        ByteBuf frame = allocator.buffer(size);
+        byte[] frame = new byte[size]; // One write to a buffer costs much less than many.
         int[] bounds = new int[2 * arguments.length];
-        RespWriter writer = new RespWriter(frame, RespWriter.RESP2).array(arguments.length);
+        int at = putLength(frame, 0, '*', arguments.length);
         for (int i = 0; i < arguments.length; i++) {
-            writer.blob(arguments[i]);
-            bounds[2 * i + 1] = frame.writerIndex() - 2;
-            bounds[2 * i] = bounds[2 * i + 1] - arguments[i].length;
+            at = putLength(frame, at, '$', arguments[i].length);
+            System.arraycopy(arguments[i], 0, frame, at, arguments[i].length);
+            bounds[2 * i] = at;
+            bounds[2 * i + 1] = at + arguments[i].length;
+            at = putLineEnd(frame, bounds[2 * i + 1]);
         }
-        return new Request(frame, bounds, arguments.length);
+        return new Request(allocator.buffer(at).writeBytes(frame, 0, at), bounds, arguments.length);
+    }
+
+    /** These three return the index behind what they have put. */
+    private static int putLength(byte[] frame, int at, char type, int length) {
+        frame[at] = (byte) type;
+        return putLineEnd(frame, putDigits(frame, at + 1, length));
+    }
+
+    private static int putDigits(byte[] frame, int at, int number) {
+        int last = number < 10 ? at : putDigits(frame, at, number / 10);
+        frame[last] = (byte) ('0' + number % 10);
+        return last + 1;
+    }
+
+    private static int putLineEnd(byte[] frame, int at) {
+        frame[at] = '\r';
+        frame[at + 1] = '\n';
+        return at + 2;
     }
 }

@@ -2,6 +2,9 @@ package dev.clockwise.wire.resp;
 
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,16 +23,19 @@ public final class ValueParser {
     /** An aggregate that is being filled. */
     private record Open(List<Value> values, long size) {}
 
-    private final ByteBuf in;
+    /** A copy of the frame. One large read costs much less than many small ones. */
+    private final byte[] in;
+
+    private int at;
     private final Deque<Open> open = new ArrayDeque<>(1);
 
-    private ValueParser(ByteBuf in) {
+    private ValueParser(byte[] in) {
         this.in = in;
     }
 
     /** The value of a whole frame, whose indices stay as they are. */
     public static Value parse(ByteBuf frame) {
-        return new ValueParser(frame.duplicate()).value();
+        return new ValueParser(ByteBufUtil.getBytes(frame)).value();
     }
 
     /**
@@ -38,32 +44,44 @@ public final class ValueParser {
      * the frame.
      */
     public static List<ByteBuf> elements(ByteBuf frame) {
-        ValueParser parser = new ValueParser(frame.duplicate());
-        byte type = parser.type();
+        ByteBuf in = behindAttributes(frame.duplicate());
+        byte type = in.getByte(in.readerIndex());
         if (type != '*' && type != '~' && type != '>') {
             return List.of(frame.slice());
         }
-        String count = parser.line();
         List<ByteBuf> elements = new ArrayList<>();
-        for (long left = Long.parseLong(count); left > 0; left--) {
-            elements.add(parser.skipped());
+        for (long left = readCount(in); left > 0; left--) {
+            elements.add(readFrame(in));
         }
         return elements;
     }
 
-    private ByteBuf skipped() {
+    private static ByteBuf readFrame(ByteBuf in) {
         return in.readSlice(new ReplyReader(FOUND).length(in));
+    }
+
+    private static long readCount(ByteBuf in) {
+        int start = in.readerIndex();
+        int end = start + in.bytesBefore((byte) '\r');
+        in.readerIndex(end + 2);
+        return LineScan.length(in, start + 1, end, "multibulk length");
+    }
+
+    private static ByteBuf behindAttributes(ByteBuf in) {
+        while (in.getByte(in.readerIndex()) == '|') {
+            for (long left = 2 * readCount(in); left > 0; left--) {
+                readFrame(in);
+            }
+        }
+        return in;
     }
 
     /** The type of the value that is next, behind its attributes. */
     private byte type() {
-        byte type = in.readByte();
-        for (; type == '|'; type = in.readByte()) {
-            for (long left = 2 * Long.parseLong(line()); left > 0; left--) {
-                skipped();
-            }
+        if (in[at] == '|') {
+            at = behindAttributes(Unpooled.wrappedBuffer(in).readerIndex(at)).readerIndex();
         }
-        return type;
+        return in[at++];
     }
 
     private Value value() {
@@ -109,31 +127,29 @@ public final class ValueParser {
 
     /** Most values are blobs, so their length is read without a text. */
     private Value blob() {
-        int at = in.readerIndex();
-        int length = 0;
-        for (byte digit = in.getByte(at); digit != '\r'; digit = in.getByte(++at)) {
-            if (digit == '-') {
-                line();
-                return new Value.Nothing();
-            }
-            length = 10 * length + digit - '0';
+        if (in[at] == '-') {
+            line();
+            return new Value.Nothing();
         }
-        byte[] bytes = new byte[length];
-        in.getBytes(at + 2, bytes).readerIndex(at + length + 4);
-        return new Value.Text(bytes);
+        int length = 0;
+        while (in[at] != '\r') {
+            length = 10 * length + in[at++] - '0';
+        }
+        at += 2;
+        return new Value.Text(bytes(length));
     }
 
     /** A text behind its kind, such as {@code txt:}. */
     private byte[] verbatim() {
         int length = Integer.parseInt(line());
         int kind = length < 4 ? 0 : 4;
-        in.skipBytes(kind);
+        at += kind;
         return bytes(length - kind);
     }
 
     private byte[] bytes(int length) {
-        byte[] bytes = new byte[length];
-        in.readBytes(bytes).skipBytes(2);
+        byte[] bytes = Arrays.copyOfRange(in, at, at + length);
+        at += length + 2;
         return bytes;
     }
 
@@ -151,10 +167,10 @@ public final class ValueParser {
     }
 
     private byte[] lineBytes() {
-        int end = in.readerIndex();
-        while (in.getByte(end) != '\r' || in.getByte(end + 1) != '\n') {
+        int end = at;
+        while (in[end] != '\r' || in[end + 1] != '\n') {
             end++;
         }
-        return bytes(end - in.readerIndex());
+        return bytes(end - at);
     }
 }
