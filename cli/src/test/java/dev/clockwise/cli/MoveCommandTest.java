@@ -158,7 +158,8 @@ class MoveCommandTest {
             public void step(Step step) {
                 if (step == Step.REMOVE) {
                     refusals.add(run(2, "topology rollback 1 --yes --force").err());
-                    refusals.add(run(2, "plan --apply --replace a=redis://127.0.0.1:" + first.port()).err());
+                    refusals.add(run(2, "plan --apply --replace a=redis://127.0.0.1:" + first.port())
+                            .err());
                 }
             }
         };

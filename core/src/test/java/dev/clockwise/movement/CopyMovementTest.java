@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ class CopyMovementTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1, 10", "2, 1, 20", "100, 1, 60", "256, 1, 20", "300, 1, 20", "100, 2, 3"})
+    @Tag("long")
     void everyHashValueCounted(int size, int bytes, int cases) {
         SmallWorld world = new SmallWorld(size, bytes);
         Property.check("copies of " + world, cases, random -> {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,6 +99,7 @@ class BusyNodeTest extends OnTwoServers {
     /** One of the two loops also carries the checks. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("long")
     void theScriptCameThroughTheRouterAndItsReplyIsLate(int loop) throws Exception {
         start(Duration.ofSeconds(1));
         Talk caller = List.of(client(), client()).get(loop);

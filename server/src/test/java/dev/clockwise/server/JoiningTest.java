@@ -56,6 +56,7 @@ class JoiningTest {
     /** The first message is either published already, or still on its way to the old node. */
     @ParameterizedTest
     @ValueSource(strings = {"SUBSCRIBE news,published", "PSUBSCRIBE n*,published", "SUBSCRIBE news,pipelined"})
+    @Tag("long")
     void aMessageFromTheNewNodeDoesNotOvertake(String how) throws Exception {
         try (RedisServer old = RedisServer.start();
                 RedisServer next = RedisServer.start();

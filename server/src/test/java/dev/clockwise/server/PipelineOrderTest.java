@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ class PipelineOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
+    @Tag("long")
     void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
         try (RedisServer server = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(1));

@@ -44,6 +44,7 @@ import net.spy.memcached.KetamaConnectionFactory;
 import net.spy.memcached.MemcachedClient;
 import net.spy.memcached.NodeLocator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class TopologyClientTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void noOperationFailsWhileTheTopologyChanges(ConnectionFactoryBuilder.Protocol protocol) throws Exception {
         Node a = server("a");
         Node b = server("b");

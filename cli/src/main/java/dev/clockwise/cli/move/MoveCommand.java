@@ -95,7 +95,10 @@ public final class MoveCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask.")
     private boolean yes;
 
-    @Option(names = "--force", description = "Go on even if the checks find a risk. With --cancel: also delete the leftovers that were kept in doubt.")
+    @Option(
+            names = "--force",
+            description =
+                    "Go on even if the checks find a risk. With --cancel: also delete the leftovers that were kept in doubt.")
     private boolean force;
 
     @Option(names = "--json", description = "One JSON document, at the end.")

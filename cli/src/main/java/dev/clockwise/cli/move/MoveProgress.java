@@ -86,8 +86,9 @@ final class MoveProgress implements Progress, AutoCloseable {
         if ((toldKeys < LISTED || time.compareTo(longestTold.multipliedBy(2)) > 0) && named.add(big.name())) {
             toldKeys++;
             longestTold = Collections.max(List.of(longestTold, time));
-            note("the checks did not see the big key " + big.name() + " (" + big.type() + ", " + Wording.bytes(big.bytes())
-                    + "): if it keeps changing, its writes will wait for about " + MoveText.time(time));
+            note("the checks did not see the big key " + big.name() + " (" + big.type() + ", "
+                    + Wording.bytes(big.bytes()) + "): if it keeps changing, its writes will wait for about "
+                    + MoveText.time(time));
         }
     }
 

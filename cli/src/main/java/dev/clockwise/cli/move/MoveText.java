@@ -145,8 +145,7 @@ final class MoveText {
             switch (outcome.end()) {
                 case FAILED, OVERTAKEN -> terminal.tell("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
-                    terminal.warn(
-                            "warning: " + outcome.problem() + "; to delete them, run " + command(origin, remedy));
+                    terminal.warn("warning: " + outcome.problem() + "; to delete them, run " + command(origin, remedy));
             }
         }
     }

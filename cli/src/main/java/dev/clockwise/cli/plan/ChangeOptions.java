@@ -152,8 +152,8 @@ public final class ChangeOptions {
         return topology.nodes().stream()
                 .filter(node -> change.startsWith(node.id() + "="))
                 .max(Comparator.comparingInt(node -> node.id().length()))
-                .orElseThrow(() -> new Fault(
-                        ADDRESS + " or --replace must be ID=ADDRESS, with the id of a node of the topology: name one that is"));
+                .orElseThrow(() -> new Fault(ADDRESS
+                        + " or --replace must be ID=ADDRESS, with the id of a node of the topology: name one that is"));
     }
 
     private static Node at(Node node, String address) {

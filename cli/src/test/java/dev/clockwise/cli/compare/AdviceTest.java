@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Advice follows the figures of its own comparison: a threshold on either side of a figure turns it. */
@@ -96,6 +97,7 @@ class AdviceTest {
     }
 
     @Test
+    @Tag("long")
     void capacityIsForWhereNothingElseIsEvenEnough() {
         Comparison comparison = compare(nodes(RingRule.NATIVE, 60));
         Row capped = row(comparison, "slots 2^18 to 1.02");

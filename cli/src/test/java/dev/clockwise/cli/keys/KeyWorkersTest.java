@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +108,7 @@ class KeyWorkersTest {
     }
 
     @Test
+    @Tag("long")
     void everyLineOnceInTheOrderOfBlocksWhateverTheirSize() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 3000; round++) {

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.store.Store;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import dev.clockwise.topology.Stores;
-import dev.clockwise.topology.store.Store;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -160,7 +162,7 @@ class MoveMeasures {
         for (String store : List.of("ZooKeeper", "etcd", "file")) {
             try (Stage stage = new Stage()) {
                 stage.start(store, 3, FEW);
-stage.runIn();
+                stage.runIn();
                 List<Probe> probes = new ArrayList<>();
                 while (probes.size() < 3) {
                     probes.add(stage.probe(probes.size(), FEW.writes(stage.site.movingKeys()), 1));
@@ -192,29 +194,47 @@ stage.runIn();
                 "Keys: " + MILLION
                         + ". A client writes a key that stays every millisecond, through one router. Each move is"
                         + " compared with the 3 s before its command. Times are in ms. Aim: p99 rises by 0.5 at most.",
-                "move | took, s | p50 without | p50 with | p99 without | p99 with | rise of p99 | longest with | errors so far");
+                "processors | took, s | p50 without | p50 with | p99 without | p99 with | rise of p99 | errors so far");
         try (Stage stage = new Stage()) {
             stage.start("file", 1, MILLION);
             stage.runIn();
-Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
+            Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
             warmUp();
-            for (int i = 0; i < 2 * ROUNDS; i++) {
-                Probe.Span calm = rest(3);
-                Probe.Span move = stage.move().own();
-                double without = probe.percentileMillis(calm, 99);
-                double with = probe.percentileMillis(move, 99);
-                row(
-                        stage.direction(),
-                        move.seconds(),
-                        probe.percentileMillis(calm, 50),
-                        probe.percentileMillis(move, 50),
-                        without,
-                        with,
-                        with - without,
-                        probe.longestMillis(move),
-                        probe.errors());
+            compareWithCalm("shared", stage, probe);
+            if (putAhead("probe|clockwise-[0-9].*", 2) && putAhead("redis-server", 1)) {
+                compareWithCalm("client, router and servers come first", stage, probe);
             }
         }
+    }
+
+    private static void compareWithCalm(String title, Stage stage, Probe probe) throws Exception {
+        record Turn(Probe.Span calm, Probe.Span move) {}
+        List<Turn> turns = new ArrayList<>();
+        while (turns.size() < 2 * ROUNDS) {
+            turns.add(new Turn(rest(3), stage.move().own()));
+        }
+        ToDoubleFunction<Turn> without = turn -> probe.percentileMillis(turn.calm(), 99);
+        ToDoubleFunction<Turn> with = turn -> probe.percentileMillis(turn.move(), 99);
+        row(
+                title,
+                median(turns, turn -> turn.move().seconds()),
+                median(turns, turn -> probe.percentileMillis(turn.calm(), 50)),
+                median(turns, turn -> probe.percentileMillis(turn.move(), 50)),
+                spread(turns, without),
+                spread(turns, with),
+                spread(turns, turn -> with.applyAsDouble(turn) - without.applyAsDouble(turn)),
+                probe.errors());
+    }
+
+    /** Lets some of our threads run before all others, as if the mover had its own machine. It needs Linux and root. */
+    private static boolean putAhead(String threads, int priority) throws IOException, InterruptedException {
+        ProcessHandle self = ProcessHandle.current();
+        String names = Stream.concat(Stream.of(self), self.descendants())
+                .map(process -> "/proc/" + process.pid() + "/task/*/comm")
+                .collect(Collectors.joining(" "));
+        String command = "grep -lxE '" + threads + "' " + names + " | cut -d/ -f5 | xargs -n 1 chrt -f -p " + priority;
+        return Files.exists(Path.of("/proc/self/task"))
+                && new ProcessBuilder("sh", "-c", command).start().waitFor() == 0;
     }
 
     @Test
@@ -254,7 +274,7 @@ Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1
                 "move | took, s | keys that stay | other keys that move | the hash | errors so far");
         try (Stage stage = new Stage()) {
             stage.start("ZooKeeper", 1, FEW);
-stage.runIn();
+            stage.runIn();
             Predicate<String> moves = stage.site.movingKeys();
             String hash = Stream.iterate(0, i -> i + 1)
                     .map(i -> "hash:" + i)

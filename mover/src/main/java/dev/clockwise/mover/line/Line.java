@@ -124,7 +124,8 @@ public final class Line {
     /** Whether the fence has exactly this version, and was written since the server started. */
     public CompletableFuture<Boolean> hasFenceOfThisRun(long version) {
         return field("server", "run_id")
-                .thenCombine(ask(Fence.reading()), (run, found) -> found.toString().equals(Fence.text(version, run)));
+                .thenCombine(
+                        ask(Fence.reading()), (run, found) -> found.toString().equals(Fence.text(version, run)));
     }
 
     /** Raises the fence to a version that was published. It fails if the fence is higher: then this mover was overtaken. */

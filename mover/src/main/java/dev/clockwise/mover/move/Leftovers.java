@@ -180,13 +180,17 @@ final class Leftovers {
                 return false;
             }
             // A silent owner may be this very server. But a move raises no fence before it has found its servers apart.
-            Optional<Stop> silence = silenceOfAnOwner().filter(any -> !versionsOfMove().test(fence));
+            Optional<Stop> silence =
+                    silenceOfAnOwner().filter(any -> !versionsOfMove().test(fence));
             silence.ifPresent(this::spare);
             return silence.isEmpty();
         }
 
         private Optional<Stop> silenceOfAnOwner() {
-            return servers.takers().stream().filter(silent::containsKey).findFirst().map(silent::get);
+            return servers.takers().stream()
+                    .filter(silent::containsKey)
+                    .findFirst()
+                    .map(silent::get);
         }
 
         private void spare(Stop silence) {
@@ -234,7 +238,9 @@ final class Leftovers {
             }
             // While originals are left, their owners keep the fence of the hold.
             waits.each(
-                    holders.stream().filter(line -> spared.isEmpty() || !owners.contains(line)).toList(),
+                    holders.stream()
+                            .filter(line -> spared.isEmpty() || !owners.contains(line))
+                            .toList(),
                     line -> line.raiseFence(plain.version()));
         }
     }

@@ -66,12 +66,15 @@ final class Servers implements AutoCloseable {
     /** The lines that get no answer, each with the reason. */
     Map<Line, Stop> silent() {
         Map<Line, Stop> silent = new ConcurrentHashMap<>();
-        job.waits().each(all(), line -> line.ask("PING").handle((pong, problem) -> {
-            if (problem != null && problem.getCause() instanceof Stop stop) {
-                silent.put(line, stop);
-            }
-            return line;
-        }));
+        job.waits()
+                .each(
+                        all(),
+                        line -> line.ask("PING").handle((pong, problem) -> {
+                            if (problem != null && problem.getCause() instanceof Stop stop) {
+                                silent.put(line, stop);
+                            }
+                            return line;
+                        }));
         return silent;
     }
 

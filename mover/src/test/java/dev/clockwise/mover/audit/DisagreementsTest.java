@@ -14,6 +14,7 @@ import dev.clockwise.topology.FixedTopologySource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ class DisagreementsTest {
 
     @ParameterizedTest
     @CsvSource({"b,127.0.0.1:1", "a,127.0.0.1:2"})
+    @Tag("long")
     void anotherIdOrAddressUnderOneEpochIsTold(String id, String addressOfZ) throws Exception {
         try (RedisServer server = RedisServer.start();
                 Talk direct = server.connect()) {

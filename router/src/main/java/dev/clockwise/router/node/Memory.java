@@ -173,7 +173,8 @@ public final class Memory {
         public boolean tryHold(long wanted) {
             long more = wanted - bytes;
             // What cannot be evicted leaves room for other nodes and for smaller requests.
-            long claimed = evict == null ? fixed.get() + more + Math.min(wanted, Math.max(backlog(), 8 * more)) : wanted;
+            long claimed =
+                    evict == null ? fixed.get() + more + Math.min(wanted, Math.max(backlog(), 8 * more)) : wanted;
             // Other threads need a moment to evict. Large steps must not outrun them.
             boolean outruns = more > eighth / 16 && total.get() + more > bound + 2 * eighth && wanted > fairShare();
             if (claimed > share || outruns) {

@@ -23,6 +23,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -145,6 +146,7 @@ class CustomRingDocumentTest {
     /** Also where keys are hashed after a prefix, which the adopted ring keeps. */
     @ParameterizedTest
     @MethodSource("dialects")
+    @Tag("long")
     void canBeAdopted(String dialect, Map<String, String> parameters, String placement, String nodes) {
         Topology custom = parse(placement, nodes);
         Topology adopted = Adoption.of(custom);

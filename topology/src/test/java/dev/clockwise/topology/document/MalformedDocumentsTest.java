@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -115,6 +116,7 @@ class MalformedDocumentsTest {
     }
 
     @Test
+    @Tag("long")
     void sizesHaveCaps() {
         assertThat(refused(new byte[TopologyDocument.MAX_BYTES + 1]))
                 .isEqualTo("topology.yaml: a document must be at most 67108864 bytes (was 67108865): divide it, or name"
