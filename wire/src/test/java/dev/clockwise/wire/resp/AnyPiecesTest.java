@@ -95,6 +95,25 @@ class AnyPiecesTest {
         assertThat(frames).hasValueGreaterThan(1_000);
     }
 
+    /** A whole list takes the reader's short cut. Single bytes never do. */
+    @Test
+    void ofLongListsGiveTheSame() {
+        Property.check("long lists are the same in any pieces", 1_000, random -> {
+            StringBuilder text = new StringBuilder("*" + random.nextInt(5, 10) + "\r\n");
+            for (int i = 0; i < 9; i++) {
+                int length = random.nextInt(random.nextInt(20) == 0 ? 1_200 : 12);
+                text.append("$" + length + "\r\n" + "1".repeat(length) + "\r\n");
+            }
+            text.setCharAt(random.nextInt(text.length()), "01$-\r\n".charAt(random.nextInt(6)));
+            byte[] bytes = Escaped.latin(text.toString());
+            Limits limits = random.nextBoolean() ? SMALL : Limits.DEFAULT;
+
+            assertThat(Outcome.ofReplies(limits, bytes, Outcome.everywhere(bytes)))
+                    .isEqualTo(Outcome.ofReplies(limits, bytes))
+                    .isEqualTo(Outcome.ofReplies(limits, bytes, cuts(random, bytes.length)));
+        });
+    }
+
     @Test
     void ofRepliesGiveTheSame() {
         AtomicInteger errors = new AtomicInteger();
