@@ -12,6 +12,10 @@
   <name>Clockwise dialects</name>
   <description>How other systems place keys, why two of them disagree, and how to leave them.</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -275,6 +276,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void equalInputGivesEqualOutput() {
         String[] arguments = {"compare", "-t", ExampleFiles.path("weighted.yaml")};
         String text = CommandRun.of(arguments).text();
@@ -330,6 +332,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void manyNodesAreTriedInPart() {
         StringBuilder nodes = new StringBuilder("n0");
         for (int i = 1; i < 40; i++) {
@@ -374,6 +377,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void linesFitTheScreen() {
         String file = ExampleFiles.path("five-caches.yaml");
         CommandRun run = CommandRun.of("compare", "-t", file);

@@ -9,6 +9,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeded traffic over native rings: what the bound holds, and how far keys go for it. */
@@ -100,6 +101,7 @@ class LoadStatisticsTest {
 
     /** Others published 1.014 to 1.018 and 1.09 to 1.11; fuller nodes need fewer, as chance spreads them less. */
     @Test
+    @Tag("long")
     void mostKeysStayWithTheirOwner() {
         assertThat(probes("1.25", 12)).isBetween(1.008, 1.018);
         assertThat(probes("1.1", 12)).isBetween(1.07, 1.11);

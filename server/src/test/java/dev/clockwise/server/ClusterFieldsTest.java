@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ class ClusterFieldsTest {
 
     /** While one node gets as many checks as the default would send another in two seconds, the other gets none. */
     @Test
+    @Tag("long")
     void checksAreMadeAsOftenAsIsSaidOrNever() throws Exception {
         try (RedisServer checked = RedisServer.start();
                 RedisServer unchecked = RedisServer.start()) {

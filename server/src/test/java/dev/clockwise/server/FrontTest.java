@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +124,7 @@ class FrontTest {
     }
 
     @Test
+    @Tag("long")
     void aClientThatLeavesRepliesUnreadIsClosed() throws Exception {
         try (TestFleet site = TestFleet.ofFields(folder, ", limits: { output: 1MB, unread: 200ms }");
                 Talk talk = site.talk();

@@ -148,6 +148,7 @@ class AdviceTest {
     }
 
     @Test
+    @Tag("long")
     void rendezvousIsNotForManyNodes() {
         Advice advice = advice(compare(nodes(RendezvousRule.NATIVE, 20)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);

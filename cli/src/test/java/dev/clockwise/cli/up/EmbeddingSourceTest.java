@@ -19,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,6 +167,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     @Test
+    @Tag("long")
     void serversOfNodesThatLeftMakeRoom() throws Exception {
         long before = ProcessHandle.current().children().count();
         try (EmbeddedServers servers = new EmbeddedServers()) {

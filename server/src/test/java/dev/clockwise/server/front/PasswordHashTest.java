@@ -3,6 +3,7 @@ package dev.clockwise.server.front;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ class PasswordHashTest {
             "pbkdf2-sha256:100000:KsHW2VIcyj/mHJcHPIcgBQ==:BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/Q=";
 
     @Test
+    @Tag("long")
     void knowsItsPasswordAndNoOther() {
         PasswordHash hash = PasswordHash.of("pässword".toCharArray());
         assertThat(hash.text()).startsWith("pbkdf2-sha256:600000:");
