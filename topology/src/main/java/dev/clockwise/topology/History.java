@@ -1,10 +1,8 @@
 package dev.clockwise.topology;
 
 import dev.clockwise.topology.document.DocumentException;
-import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.file.CutFiles;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.text.Wording;
 import java.io.ByteArrayInputStream;
@@ -89,15 +87,12 @@ final class History {
      *
      * @return false if somebody else wrote first
      */
-    boolean publish(Store.@Nullable Content expected, @Nullable Revision before, Revision next, String command) {
-        DocumentFormat format = expected == null
-                ? DocumentFormat.YAML
-                : DocumentFormat.of(new String(expected.bytes(), StandardCharsets.UTF_8));
-        byte[] document = CutFiles.bytesOf(TopologyDocument.write(next, format));
-        if (!TopologyDocument.parseRevision(document, "the proposed topology").equals(next)) {
-            throw new IllegalArgumentException("the proposed topology cannot be written as " + format
-                    + " so that it reads the same: this is a fault in Clockwise; nothing was changed");
-        }
+    boolean publish(
+            Store.@Nullable Content expected,
+            @Nullable Revision before,
+            Revision next,
+            byte[] document,
+            String command) {
         author = author == null ? who() : author;
         byte[] entry =
                 pack(new HistoryEntry(Optional.of(Instant.now()), author, withoutSecrets(command), next), document);

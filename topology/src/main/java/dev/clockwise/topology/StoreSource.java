@@ -3,7 +3,6 @@ package dev.clockwise.topology;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
-import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.CutFiles;
@@ -65,6 +64,8 @@ public final class StoreSource implements TopologySource {
 
     /** The last good document that was read, so that it is parsed only once. */
     private @Nullable Found last;
+
+    private final KnownDocuments known = new KnownDocuments();
 
     private @Nullable CompletionStage<Revision> nextRead;
 
@@ -186,7 +187,7 @@ public final class StoreSource implements TopologySource {
             }
             Revision next = first.withVersion(
                     store.versions().stream().map(old -> old + 1).reduce(first.version(), Math::max));
-            if (history.publish(content, null, next, command)) {
+            if (history.publish(content, null, next, new KnownDocuments().write(next, content), command)) {
                 return next;
             }
         }
@@ -207,6 +208,10 @@ public final class StoreSource implements TopologySource {
         Revision found = store instanceof FileStore
                 ? CutFiles.parse(content.bytes(), store.name(), nodesInUse)
                 : TopologyDocument.parseRevision(content.bytes(), store.name());
+        return checked(store, found, check);
+    }
+
+    private static Revision checked(Store store, Revision found, Consumer<Revision> check) {
         try {
             check.accept(found);
         } catch (IllegalArgumentException e) {
@@ -301,10 +306,21 @@ public final class StoreSource implements TopologySource {
     private Found take(Store.Content content) {
         Revision revision = last != null && Arrays.equals(last.content().bytes(), content.bytes())
                 ? last.revision()
-                : parse(store, content, current().topology().nodes().size(), check);
-        adopt(revision, content::bytes);
+                : readNew(content);
+        adopt(revision, content.bytes());
         last = new Found(content, revision);
         return last;
+    }
+
+    private Revision readNew(Store.Content content) {
+        Revision revision = known.read(content.bytes());
+        revision = revision == null
+                ? parse(store, content, current().topology().nodes().size(), check)
+                : checked(store, revision, check);
+        if (revision.state() == Revision.State.COPYING) {
+            known.foresee(revision, content);
+        }
+        return revision;
     }
 
     /** Adopts what a watch has brought. If that is refused, it may only be late: a read must decide. */
@@ -323,13 +339,13 @@ public final class StoreSource implements TopologySource {
      * The copy is written first, so that a restart never goes back behind what was served. But clients do not wait for the
      * disk during a hold. There the fences stop a router that has gone back.
      */
-    private void adopt(Revision revision, Supplier<byte[]> document) {
+    private void adopt(Revision revision, byte[] document) {
         if (closed) {
             return;
         }
         LocalCopy local = copy;
         if (local != null && revision.version() > current().version()) {
-            dueCopy.set(() -> local.keep(revision.version(), document.get()));
+            dueCopy.set(() -> local.keep(revision.version(), document));
             if (revision.state() == Revision.State.HOLDING || current().state() == Revision.State.HOLDING) {
                 scheduler.after(AFTER_HOLD, this::writeCopy);
             } else {
@@ -431,8 +447,9 @@ public final class StoreSource implements TopologySource {
                             history.between(expectedVersion + 1, before.version(), before));
                 }
                 requireEpoch(before.topology(), next.topology());
-                if (history.publish(found.content(), before, next, command)) {
-                    adopt(next, () -> CutFiles.bytesOf(TopologyDocument.write(next, DocumentFormat.YAML)));
+                byte[] document = known.write(next, found.content());
+                if (history.publish(found.content(), before, next, document, command)) {
+                    adopt(next, document);
                     return next;
                 }
             }

@@ -34,8 +34,11 @@ public final class Nameplates implements AutoCloseable {
     /** CLIENT LIST is slow at a node with many clients, so only one node is asked in so many seconds. */
     private static final int LOOK_SECONDS = 10;
 
+    private static final int AFTER_HOLD_MILLIS = 20;
+
     private final Disagreements disagreements;
     private long seconds;
+    private boolean holds;
     private final RunningRouter router;
     private final long standInMillis;
     private final Map<Node, Shown> shown = new HashMap<>();
@@ -72,8 +75,10 @@ public final class Nameplates implements AutoCloseable {
 
     /** Commands that wait for a move come first. During a hold the next tick is early enough. */
     private void changed() {
-        if (router.revision().deadline().isEmpty()) {
-            router.loop().execute(this::refresh);
+        long delay = holds ? AFTER_HOLD_MILLIS : 0;
+        holds = router.revision().deadline().isPresent();
+        if (!holds) {
+            Future<?> unused = router.loop().schedule(this::refresh, delay, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -26,6 +26,9 @@ final class Move {
     private static final int LISTED = 5;
     private static final Duration BACKOFF = Duration.ofMillis(250);
 
+    /** The commands that have waited get the servers first. */
+    private static final Duration AFTER_SWITCH = Duration.ofMillis(50);
+
     private final Document document;
     private final Waits waits;
     private final Tally tally;
@@ -160,6 +163,7 @@ final class Move {
     /** The originals stay if a taker was lost in the switch. And its disk may have only a part of a big key. */
     private void secureCopy() {
         waits.meanwhile(servers::keepAlive);
+        waits.pause(AFTER_SWITCH);
         waits.each(servers.takers(), line -> line.ask("PING"));
         tellOfBigKeys();
         if (hasBigKeys) {

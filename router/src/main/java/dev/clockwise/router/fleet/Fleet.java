@@ -140,8 +140,11 @@ public final class Fleet implements AutoCloseable {
         }
         // 1. Build the next table. If that fails, the present one stays.
         RoutingTable next;
+        boolean foreseen = accepted.foresees(revision);
         try {
-            requireServable(revision);
+            if (!foreseen) {
+                requireServable(revision);
+            }
             next = accepted.then(revision);
         } catch (IllegalArgumentException e) {
             String problem = String.valueOf(e.getMessage());
@@ -149,7 +152,6 @@ public final class Fleet implements AutoCloseable {
             options.events().forEach(events -> events.onRefusal(revision, table().revision(), problem));
             return;
         }
-        boolean foreseen = accepted.foresees(revision);
         accepted = next;
         refusal = null;
         if (next.holds()) {

@@ -65,6 +65,9 @@ public final class RoutingTable {
 
     /** The table of a later document. It shares the placements that are built already. */
     RoutingTable then(Revision later) {
+        if (later.topology().equals(topology) && later.next().equals(revision.next())) {
+            return new RoutingTable(later, placement, moving, Set.of(), Set.of(), false);
+        }
         Placement now = placed(later.topology());
         MovingKeys keys = later.next().isEmpty()
                 ? null
