@@ -149,10 +149,15 @@ final class Leftovers {
             List<Line> holders = servers.givers().stream()
                     .filter(line -> answers(line) && isToBeSwept(line, unfinished))
                     .toList();
+            // This comes first. Whoever forces for another reason must have heard of a loss.
+            if (switched && !(holders.isEmpty() && spared.isEmpty())) {
+                requireSafeCopy();
+            }
             if (!holders.isEmpty()) {
                 servers.requireApart(silent.keySet());
-                if (switched) {
-                    requireSafeCopy(holders, known);
+                if (switched && known.equals(KnownKeys.NONE)) {
+                    waits.meanwhile(servers::keepAlive);
+                    new Durability(job).ensure(holders, servers.takers());
                 }
                 sweep(holders, known);
             }
@@ -201,7 +206,7 @@ final class Leftovers {
         }
 
         /** A restart and a flush end the fence of the hold. Whoever writes it again knows a later version. */
-        private void requireSafeCopy(List<Line> holders, KnownKeys known) {
+        private void requireSafeCopy() {
             silenceOfAnOwner().ifPresent(silence -> {
                 throw silence;
             });
@@ -210,10 +215,6 @@ final class Leftovers {
                     throw new Stop("node " + owner.node().quotedId() + " seems to have been restarted or flushed, and"
                             + " the originals may be the only copies (see docs/moving.md)" + FORCE);
                 }
-            }
-            if (known.equals(KnownKeys.NONE)) {
-                waits.meanwhile(servers::keepAlive);
-                new Durability(job).ensure(holders, servers.takers());
             }
         }
 

@@ -29,6 +29,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -87,7 +88,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         node -> wasOurs(node, source, present),
                         () -> changedWithoutMove(source)
                                 ? Optional.of("the last change was no move")
-                                : lossSinceSwitch(source, present, options))
+                                : lastHold(source).flatMap(last -> lossSince(last, present, taking, options)))
                 .run());
         return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
     }
@@ -148,17 +149,37 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         .anyMatch(names);
     }
 
-    /** Tells of a server that took keys in the last move, and has not kept the fence of its hold. */
-    private static Optional<String> lossSinceSwitch(
-            TopologySource source, Revision present, UnaryOperator<NodeOptions> options) {
-        long hold = present.version() - 1;
-        List<Node> owners = source.history(hold, hold).stream()
-                .map(HistoryEntry::revision)
-                .filter(present::completes)
-                .flatMap(last -> Sides.of(MovingKeys.of(last.topology(), present.topology())).takers().stream())
-                .toList();
-        try (Nodes nodes = Nodes.open(owners, present.version(), options)) {
-            return owners.stream()
+    /** The hold before the last switch. Cancelled moves may lie behind it. */
+    private static Optional<Revision> lastHold(TopologySource source) {
+        List<Revision> all =
+                source.history().stream().map(HistoryEntry::revision).toList();
+        return IntStream.range(1, all.size())
+                .filter(i -> all.get(i).completes(all.get(i - 1)))
+                .mapToObj(i -> all.get(i - 1))
+                .reduce((earlier, later) -> later);
+    }
+
+    /**
+     * Tells of a server that took keys in the last move, and has not kept the fence of its hold. That counts only while one of
+     * the servers {@code taking} may still have originals: their removal raises its fence.
+     */
+    private static Optional<String> lossSince(
+            Revision last, Revision present, Set<String> taking, UnaryOperator<NodeOptions> options) {
+        long hold = last.version();
+        Sides sides = Sides.of(MovingKeys.of(last.topology(), last.next().orElseThrow()));
+        try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
+            boolean originalsLeft = present.completes(last)
+                    || sides.givers().stream()
+                            .filter(node -> taking.contains(MovingKeys.server(node)))
+                            .anyMatch(node -> nodes.line(node)
+                                            .fence()
+                                            .exceptionally(silent -> hold)
+                                            .join()
+                                    <= hold);
+            if (!originalsLeft) {
+                return Optional.empty();
+            }
+            return sides.takers().stream()
                     .filter(node -> !nodes.line(node)
                             .hasFenceOfThisRun(hold)
                             .exceptionally(silent -> false)

@@ -11,6 +11,7 @@ import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.move.Outcome.End;
+import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
@@ -245,6 +246,35 @@ class MoverTest {
         assertThat(run(source, Mover::cancel).problem()).contains(Nodes.place(b), "--force");
         assertEnds(End.CANCELLED, run(source, Mover::cancelByForce));
         assertServes(two.minus("b"));
+    }
+
+    @Test
+    void aLossAtTheNewOwnerIsToldBeforeAnybodyForces() {
+        die(Step.REMOVE, two.minus("b"));
+        ask(a, "FLUSHALL");
+        assertThat(run(source, Mover::cancel).problem()).contains("only copies");
+    }
+
+    @Test
+    void aCancelledMoveDoesNotHideALossFromTheWayBack() {
+        die(Step.REMOVE, three);
+        ask(c, "FLUSHALL");
+        die(Step.CLEAN, three.minus("b"));
+        publish(three, "cancel");
+        assertThat(findingsOfMoveTo(two)).contains("only copies");
+    }
+
+    @Test
+    void theCopiesOfAKilledWayBackAreNoRisk() {
+        assertEnds(End.MOVED, move(three));
+        die(Step.HOLD, two);
+        assertThat(findingsOfMoveTo(two)).contains("not-empty").doesNotContain("only copies");
+    }
+
+    private String findingsOfMoveTo(Topology after) {
+        return Preflight.of(source, source.current(), after, false, MoverTest::patient)
+                .findings()
+                .toString();
     }
 
     @Test
