@@ -8,16 +8,21 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +126,31 @@ class SmallMemoryTest {
             client.send(new byte[] {'\r', '\n'});
             assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED this client");
         }
+    }
+
+    /** The router remembers what it writes at stand-ins. Here these keys have 300 MB. */
+    @Test
+    void keysOfManyNodesThatAreDown() throws Exception {
+        List<Integer> ports = new ArrayList<>(List.of(a.port()));
+        ports.addAll(FreePorts.take(5));
+        topology = Topology.of(topology.rule(), TestFleet.nodes(ports));
+        router.close();
+        router = new SmallRouter(Files.createDirectory(folder.resolve("reroute")), topology, 2, FailurePolicy.REROUTE);
+        Talk client = client();
+        List<String> keys = Stream.of("b", "c", "d", "e", "f").map(this::keyOf).toList();
+        for (String key : keys) {
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> client.ask("GET " + key).equals("$-1\r\n"));
+        }
+        for (String key : keys) {
+            String name = "{" + key + "}" + "k".repeat(200_000);
+            for (int i = 0; i < 300; i++) {
+                client.send("DEL", name + i);
+                assertThat(read(client)).isEqualTo(":0\r\n");
+            }
+        }
+        assertThat(router.usedMebibytes()).isLessThan(128);
+        othersAreServed();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.clockwise.server;
 
 import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.ProcessMemory;
@@ -28,6 +29,10 @@ final class SmallRouter implements AutoCloseable {
     private final int port;
 
     SmallRouter(Path folder, Topology topology, int threads) throws IOException {
+        this(folder, topology, threads, FailurePolicy.FAIL_FAST);
+    }
+
+    SmallRouter(Path folder, Topology topology, int threads, FailurePolicy policy) throws IOException {
         file = folder.resolve("topology.yaml");
         change(topology);
         process = new ProcessBuilder(
@@ -38,7 +43,8 @@ final class SmallRouter implements AutoCloseable {
                         Objects.requireNonNull(System.getProperty("java.class.path")),
                         SmallRouter.class.getName(),
                         file.toString(),
-                        "" + threads)
+                        "" + threads,
+                        policy.name())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         port = number();
@@ -50,8 +56,9 @@ final class SmallRouter implements AutoCloseable {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Integer.parseInt(arguments[1]),
                 FleetOptions.of(NodeOptions.of("small")
-                        .withConnectTimeout(Duration.ofSeconds(10))
-                        .withReplyTimeout(Duration.ofSeconds(20))));
+                                .withConnectTimeout(Duration.ofSeconds(10))
+                                .withReplyTimeout(Duration.ofSeconds(20)))
+                        .withPolicy(FailurePolicy.valueOf(arguments[2])));
         try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                 RedisListener listener = RedisListener.start(source, options)) {
             System.out.println(listener.address().getPort());
@@ -62,7 +69,8 @@ final class SmallRouter implements AutoCloseable {
                 long buffers = ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT)
                         .metric()
                         .usedDirectMemory();
-                System.out.println((heap + buffers) >> 20);
+                System.out.println(heap >> 20);
+                System.out.println(buffers >> 20);
             }
         }
     }
@@ -86,11 +94,18 @@ final class SmallRouter implements AutoCloseable {
         return new Talk(port);
     }
 
-    /** The heap after a collection, and all buffers. */
+    /** In MiB: the heap after a collection, and all buffers. */
+    record Used(int heap, int buffers) {}
+
     int usedMebibytes() throws IOException {
+        Used used = used();
+        return used.heap() + used.buffers();
+    }
+
+    Used used() throws IOException {
         process.getOutputStream().write('?');
         process.getOutputStream().flush();
-        return number();
+        return new Used(number(), number());
     }
 
     long peakResidentMebibytes() throws IOException {

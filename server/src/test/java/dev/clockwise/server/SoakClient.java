@@ -25,6 +25,7 @@ final class SoakClient implements AutoCloseable {
     }
 
     private static final String OK = "+OK\r\n";
+    private static final String ABORTED = "-EXECABORT Transaction discarded because of previous errors. ";
     private static final String LARGE = "v".repeat(64 << 10);
     private static final byte[] HALF_SENT =
             ("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$9000000\r\n" + "v".repeat(8_000_000)).getBytes(ISO_8859_1);
@@ -79,7 +80,7 @@ final class SoakClient implements AutoCloseable {
                 send(List.of("*x\r\n", "*1\r\n\0\1\2", "*1\r\n$-7\r\n", "GET \"open\r\n")
                         .get((int) (turns % 4)));
             }
-            case ON_DYING_NODE -> send("SET " + key + turns + " " + value() + " EX 60\r\nGET " + key + turns + "\r\n");
+            case ON_DYING_NODE -> askDyingNode(key + turns);
             case HOARDER -> {
                 reconnect();
                 talk.send(HALF_SENT);
@@ -130,10 +131,7 @@ final class SoakClient implements AutoCloseable {
                 assertThat(read()).startsWith("-ERR Protocol error");
                 assertThat(talk.isClosed()).isTrue();
             }
-            case ON_DYING_NODE -> {
-                expectOrNodeError(OK);
-                expectOrNodeError(blob(value()), "$-1\r\n");
-            }
+            case ON_DYING_NODE -> checkDyingNode(key + turns, partner);
             case HOARDER -> {} // its request is never whole
             case GLUTTON -> {
                 expect(OK);
@@ -142,8 +140,39 @@ final class SoakClient implements AutoCloseable {
         }
     }
 
+    /** Plain commands, a transaction and a blocking command take turns. */
+    private void askDyingNode(String fresh) throws IOException {
+        String writeAndRead = "SET " + fresh + " " + value() + " EX 60\r\nGET " + fresh + "\r\n";
+        switch ((int) (turns % 3)) {
+            case 0 -> send(writeAndRead);
+            case 1 -> send("MULTI\r\n" + writeAndRead + "EXEC\r\n");
+            default -> talk.send("BLPOP", fresh, "2");
+        }
+    }
+
+    /** A value may be gone with its node. But each command is answered, and a transaction is whole. */
+    private void checkDyingNode(String fresh, Talk partner) throws IOException {
+        switch ((int) (turns % 3)) {
+            case 0 -> {
+                expectOrNodeError(OK);
+                expectOrNodeError(blob(value()), "$-1\r\n");
+            }
+            case 1 -> {
+                expect(OK, "+QUEUED\r\n", "+QUEUED\r\n");
+                requireOrNodeError(read().replace(ABORTED, "-"), "*2\r\n" + OK + blob(value()));
+            }
+            default -> {
+                requireOrNodeError(partner.ask("RPUSH " + fresh + " " + value()), ":1\r\n");
+                expectOrNodeError("*2\r\n" + blob(fresh) + blob(value()), "*-1\r\n");
+            }
+        }
+    }
+
     private void expectOrNodeError(String... allowed) throws IOException {
-        String reply = read();
+        requireOrNodeError(read(), allowed);
+    }
+
+    private static void requireOrNodeError(String reply, String... allowed) {
         if (!List.of(allowed).contains(reply)) {
             assertThat(reply).containsPattern("^-(NODEDOWN|OUTCOMEUNKNOWN) node .?[cd].? at");
         }

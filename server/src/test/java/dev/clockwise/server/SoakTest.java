@@ -86,24 +86,27 @@ class SoakTest {
             List<SoakClient> some = clients.subList(from, from + CLIENTS / THREADS);
             running.add(threads.submit(() -> drive(router, some)));
         }
-        List<Integer> used = new ArrayList<>();
+        List<Integer> heap = new ArrayList<>();
+        List<Integer> buffers = new ArrayList<>();
         int steps = Integer.getInteger("soak.minutes", 1) * 60 / STEP_SECONDS;
         for (int step = 0; step < steps && !over.await(STEP_SECONDS, TimeUnit.SECONDS); step++) {
             disturb(router, step);
-            used.add(router.usedMebibytes());
+            SmallRouter.Used used = router.used();
+            heap.add(used.heap());
+            buffers.add(used.buffers());
         }
         over.countDown();
         for (Future<?> each : running) {
             each.get();
         }
-        System.out.println(
-                "soak: " + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most "
-                        + router.peakResidentMebibytes() + " MiB resident, MiB in use: " + used);
+        System.out.println("soak: "
+                + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most "
+                + router.peakResidentMebibytes() + " MiB resident, MiB of heap: " + heap + ", of buffers: " + buffers);
         assertThat(clients).allMatch(client -> client.turns() > 1);
-        // What hoarders hold comes and goes. A leak raises the floor.
-        assertThat(Collections.min(used.subList(steps * 3 / 4, steps)))
-                .as("memory is flat: %s", used)
-                .isLessThan(Collections.max(used.subList(0, steps / 2)) + 8);
+        // A leak raises the floor of the heap. Buffers come and go with the hoarders, so they are judged at the end.
+        assertThat(Collections.min(heap.subList(steps * 3 / 4, steps)))
+                .as("the heap is flat: %s", heap)
+                .isLessThanOrEqualTo(Collections.min(heap.subList(steps / 4, steps / 2)) + 4);
         for (SoakClient client : clients) {
             client.close();
         }

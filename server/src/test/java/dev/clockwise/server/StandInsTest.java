@@ -119,6 +119,21 @@ class StandInsTest {
     }
 
     @Test
+    void aNodeIsFlushedIfMoreWasWrittenThanIsRemembered() throws Exception {
+        String key = key();
+        assertThat(client.ask("MSET " + key + " 1 {" + key + "}untouched 1")).isEqualTo(OK);
+        stopOwner();
+        String name = "{" + key + "}" + "k".repeat(1 << 20);
+        for (int i = 0; i < 65; i++) {
+            client.send("DEL", name + i);
+            assertThat(client.read()).asString(StandardCharsets.US_ASCII).isEqualTo(":0\r\n");
+        }
+        assertThat(client.ask("DEL " + key)).isEqualTo(":0\r\n");
+        resumeOwner();
+        assertThat(client.ask("EXISTS " + key + " {" + key + "}untouched")).isEqualTo(":0\r\n");
+    }
+
+    @Test
     void whatStandInsHoldLivesForAWhileOnly() throws Exception {
         String key = key();
         stopOwner();

@@ -13,19 +13,22 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which keys of one node that is out were written at others. Remembers at most {@value #MOST_KEYS} keys of together
- * {@value #MOST_BYTES} bytes; from then on only at which nodes, so that the node must be flushed. Safe for any thread.
+ * Which keys of one node that is out were written at others. It remembers at most {@value #MOST_KEYS} keys and
+ * {@value #MOST_BYTES} bytes, and the keys of all nodes take at most a quarter of the heap. Beyond that it knows only where
+ * keys were written, so the node must be flushed. Safe for any thread.
  */
 final class StandInWrites {
 
@@ -33,10 +36,22 @@ final class StandInWrites {
 
     private static final int MOST_KEYS = 1 << 18;
     private static final int MOST_BYTES = 64 << 20;
+    private static final long MOST_OF_HEAP = Runtime.getRuntime().maxMemory() / 4;
+
+    /** What the heap needs for a key beside its bytes. */
+    private static final int OVERHEAD = 128;
+
+    /** The sum over all nodes is checked after so many more bytes. */
+    private static final int STEP = 64 << 10;
+
+    /** Those of all clusters. They are held weakly, because nobody closes them. */
+    private static final Set<StandInWrites> ALL = Collections.newSetFromMap(new WeakHashMap<>());
+
     private static final int BATCH = 512;
     private static final byte[] UNLINK = "UNLINK".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FLUSHALL = "FLUSHALL".getBytes(StandardCharsets.US_ASCII);
 
+    private final Node node;
     private final Duration life;
     private final Ticker clock;
     /** By the id of the stand-in. */
@@ -44,12 +59,14 @@ final class StandInWrites {
 
     private int count;
     private long bytes;
+    private volatile long heap;
     private boolean overflown;
     private boolean forgotten;
-    /** Nobody stands in for the node before this time . */
+    /** Nobody stands in for the node before this time. */
     private long barredUntil;
 
-    StandInWrites(Duration life, Ticker clock) {
+    StandInWrites(Node node, Duration life, Ticker clock) {
+        this.node = node;
         this.clock = clock;
         this.barredUntil = clock.nanoTime();
         this.life = life;
@@ -62,10 +79,31 @@ final class StandInWrites {
         if (!overflown && there.add(ByteBuffer.wrap(key))) {
             count++;
             bytes += key.length;
-            if (count > MOST_KEYS || bytes > MOST_BYTES) {
+            long before = heap;
+            heap = bytes + (long) count * OVERHEAD;
+            if (count > MOST_KEYS || bytes > MOST_BYTES || (heap / STEP > before / STEP && isHeapFull())) {
+                LOG.warn(
+                        "too many keys were written at stand-ins to remember them: node {} will be flushed before it"
+                                + " serves again (see docs/limits.md)",
+                        node.quotedId());
                 overflown = true;
-                keys.values().forEach(Set::clear);
+                keys.replaceAll((id, known) -> new HashSet<>());
+                heap = 0;
             }
+        }
+    }
+
+    private boolean isHeapFull() {
+        synchronized (ALL) {
+            ALL.add(this);
+            return ALL.stream().mapToLong(each -> each.heap).sum() > MOST_OF_HEAP;
+        }
+    }
+
+    /** Nobody needs these keys any more, so they leave room for others at once. */
+    void discard() {
+        synchronized (ALL) {
+            ALL.remove(this);
         }
     }
 
@@ -144,11 +182,11 @@ final class StandInWrites {
     }
 
     /** Deletes at the node itself what was written anywhere, or all that it has if that is not known. */
-    CompletableFuture<Void> forgetAll(FleetLoop loop, Node node) {
+    CompletableFuture<Void> forgetAll(FleetLoop loop, Node returning) {
         if (mustWait(loop.table())) {
             return later();
         }
-        NodeConnection connection = loop.to(node);
+        NodeConnection connection = loop.to(returning);
         boolean flush = isOverflown();
         CompletableFuture<?> deleted =
                 flush ? Ask.send(connection, FLUSHALL) : delete(connection, written(allStandIns()));
@@ -174,6 +212,7 @@ final class StandInWrites {
         keys.clear();
         count = 0;
         bytes = 0;
+        heap = 0;
         overflown = false;
         forgotten = true;
         if (flushed) {

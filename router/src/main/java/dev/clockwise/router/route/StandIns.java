@@ -102,7 +102,7 @@ public final class StandIns implements KeyPolicy, Readmission {
                 return returning(next);
             }
             if (!table.isOut(next)) {
-                return new Route.To(next, use == Use.READ ? null : standIn -> wrote(owner, standIn, key));
+                return new Route.To(next, use == Use.READ ? null : standIn -> wrote(table, owner, standIn, key));
             }
         }
         return refused(owner, "is down, and so is every other: nothing was sent");
@@ -117,8 +117,11 @@ public final class StandIns implements KeyPolicy, Readmission {
     }
 
     /** Remembers a key that was written at a stand-in, and shortens its life there. */
-    private void wrote(Node owner, NodeConnection standIn, byte[] key) {
-        written.computeIfAbsent(owner.id(), any -> new StandInWrites(life, clock))
+    private void wrote(RoutingTable table, Node owner, NodeConnection standIn, byte[] key) {
+        if (!written.containsKey(owner.id())) {
+            discardThoseThatLeft(table);
+        }
+        written.computeIfAbsent(owner.id(), any -> new StandInWrites(owner, life, clock))
                 .wrote(standIn.node(), key);
         byte[] millis = Ask.bytes(Long.toString(life.toMillis()));
         CompletableFuture<?> unused = Ask.send(standIn, Ask.bytes("EVAL"), SHORTEN_LIFE, Ask.bytes("1"), key, millis)
@@ -132,6 +135,15 @@ public final class StandIns implements KeyPolicy, Readmission {
                                 Ask.Failed.of(problem).error());
                     }
                 });
+    }
+
+    /** A node that has left the topology while it was down never comes back for its keys. */
+    private void discardThoseThatLeft(RoutingTable table) {
+        written.forEach((id, writes) -> {
+            if (table.topology().node(id).isEmpty() && written.remove(id, writes)) {
+                writes.discard();
+            }
+        });
     }
 
     /**
@@ -238,7 +250,7 @@ public final class StandIns implements KeyPolicy, Readmission {
         for (Node at : now.active()) {
             if (now.isOut(at)) {
                 for (byte[] key : writes.writtenAt(at)) {
-                    debts.computeIfAbsent(at.id(), any -> new StandInWrites(life, clock))
+                    debts.computeIfAbsent(at.id(), any -> new StandInWrites(at, life, clock))
                             .wrote(at, key);
                 }
             } else if (writes.hasWritten(at) && !done.contains(at)) {
