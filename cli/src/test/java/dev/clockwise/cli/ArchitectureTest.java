@@ -39,7 +39,6 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise",
                         "dev.clockwise.topology..",
-                        "dev.clockwise.balance",
                         "dev.clockwise.dialect",
                         "dev.clockwise.difference",
                         "dev.clockwise.local",

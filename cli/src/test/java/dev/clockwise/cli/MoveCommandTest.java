@@ -99,6 +99,11 @@ class MoveCommandTest {
     }
 
     @Test
+    void theExpectedTimeIncludesThrottledDeletes() {
+        assertThat(run(1, "move --throttle 4keys/s " + replace).text()).contains("Expect about 51 s.");
+    }
+
+    @Test
     void withoutConsentNothingChanges() throws Exception {
         assertThat(answering("no").code()).isOne();
         assertThat(run(1, "move " + replace).err()).contains("add --yes");
@@ -138,7 +143,9 @@ class MoveCommandTest {
         assertThat(run(0, "move --cancel").text()).contains("The move is cancelled.", "Deleted 1 leftover key.");
 
         assertThat(run(0, "move --cancel").text()).startsWith("No move is under way.");
-        assertThat(run(0, "topology history").text()).contains("the move was cancelled");
+        assertThat(run(0, "topology history").text())
+                .contains("the move was cancelled")
+                .doesNotContain("alike");
         assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes")
                         .text())
                 .contains("Moved 100 keys");

@@ -48,7 +48,7 @@ class UpCommandTest {
     private static final Pattern SERVING = Pattern.compile("serving Redis clients on 127\\.0\\.0\\.1:([0-9]+): .*");
 
     private static final Pattern TOPOLOGY =
-            Pattern.compile("topology in (.*): edit it, raise its epoch and any version, and it is adopted");
+            Pattern.compile("topology in (.*): the router follows your edits if you raise epoch and version");
 
     @TempDir
     private Path folder = Path.of("");

@@ -1,5 +1,6 @@
 /**
- * Computes the flows of a {@link dev.clockwise.Movement}. Start at {@code Movement.bestMethod}, which chooses the way.
+ * Computes the flows of a {@link dev.clockwise.Movement}. Start at {@code Movement.between} or {@code
+ * Movement.of}; {@code Movement.bestMethod} chooses the way.
  *
  * <ul>
  *   <li>{@code ExactMovement}: for rings and slots, {@code ArcSweep} merges two sorted lists of arcs into an {@code

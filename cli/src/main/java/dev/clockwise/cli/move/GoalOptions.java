@@ -62,6 +62,10 @@ final class GoalOptions {
         return cancel;
     }
 
+    boolean namesOrigin() {
+        return store != null || !documents.isEmpty();
+    }
+
     /** Checks that the arguments fit together, and gives what the routers follow. */
     TopologyName origin() {
         long goals = Stream.of(!documents.isEmpty(), !edit.isEmpty() || placement != null, reverse, cancel)

@@ -211,7 +211,7 @@ public final class MoveCommand implements Callable<Integer> {
             }
             report.add(outcome);
             printJson(origin, outcome.end().name().toLowerCase(Locale.ROOT));
-            show(() -> text.outcome(outcome, origin, before));
+            show(() -> text.outcome(outcome, goal.namesOrigin() ? origin : null, before));
             text.problem(outcome, origin);
             return switch (outcome.end()) {
                 case MOVED -> Exit.FINE;

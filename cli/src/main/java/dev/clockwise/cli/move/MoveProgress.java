@@ -37,6 +37,7 @@ final class MoveProgress implements Progress, AutoCloseable {
     private int toldKeys;
     private Duration longestTold = Duration.ZERO;
     private Step step = Step.BEGIN;
+    private long copiedKeys;
     private long begunAt;
     private long toldAt;
 
@@ -66,6 +67,7 @@ final class MoveProgress implements Progress, AutoCloseable {
 
     @Override
     public void copied(Copied copied) {
+        copiedKeys = copied.keys();
         if (step == Step.COPY || step == Step.PAUSE) {
             long all = Math.max(copied.keys(), copied.expectedKeys());
             String bar = Bars.of((double) copied.keys() / Math.max(1, all), BAR);
@@ -94,7 +96,10 @@ final class MoveProgress implements Progress, AutoCloseable {
 
     @Override
     public void removed(long keys) {
-        figures(Wording.plural(keys, "key") + " deleted");
+        figures(
+                keys <= copiedKeys
+                        ? Wording.count(keys) + " of " + Wording.plural(copiedKeys, "key") + " deleted"
+                        : Wording.plural(keys, "key") + " deleted");
     }
 
     @Override

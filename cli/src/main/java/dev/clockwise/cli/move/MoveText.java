@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Tells people what a move will do, and how it has ended. */
 final class MoveText {
@@ -60,7 +61,7 @@ final class MoveText {
 
     void preflight(Preflight preflight, Throttle throttle) {
         if (!preflight.has(Finding.Level.REFUSED)) {
-            Duration soonest = preflight.copyTime(throttle);
+            Duration soonest = preflight.copyTime(throttle).plus(preflight.removalTime(throttle));
             Duration latest = soonest.plus(preflight.copyTime(Throttle.DEFAULT).multipliedBy(SLOWER - 1));
             terminal.line(
                     Styled.bold("To copy: " + Wording.plural(preflight.keys(), "key")),
@@ -70,8 +71,7 @@ final class MoveText {
             bigKeys(preflight);
         }
         if (preflight.findings().isEmpty()) {
-            terminal.line(
-                    "Checked versions, memory, eviction, persistence, rights, databases and clients: no finding.");
+            terminal.line("No finding on versions, memory, eviction, disks, rights, databases or clients.");
         }
         for (Finding finding : preflight.findings()) {
             terminal.line(Styled.boldWarning(level(finding) + " (" + finding.name() + "): "), finding.text());
@@ -110,7 +110,8 @@ final class MoveText {
         }
     }
 
-    void outcome(Outcome outcome, TopologyName origin, Revision before) {
+    /** {@code origin} is null if the command line has not named it. */
+    void outcome(Outcome outcome, @Nullable TopologyName origin, Revision before) {
         if (outcome.end() == Outcome.End.FAILED || outcome.end() == Outcome.End.OVERTAKEN) {
             return;
         }
@@ -126,10 +127,12 @@ final class MoveText {
                     Styled.bold("Moved " + Wording.plural(outcome.keys(), "key") + " in " + time(outcome.took()) + "."),
                     " Their commands were held for " + time(outcome.hold()) + ".",
                     outcome.pause().isZero() ? "" : " Writes of big keys waited " + time(outcome.pause()) + ".");
-            terminal.line("Copied " + Wording.bytes(outcome.bytes()) + ", compared "
+            terminal.line("Sent " + Wording.bytes(outcome.bytes()) + ", compared "
                     + Wording.plural(outcome.compared(), "value") + ", deleted "
-                    + Wording.plural(outcome.removed(), "leftover key") + ". The topology is at version "
-                    + outcome.revision().version() + ".");
+                    + Wording.plural(outcome.removed(), "leftover key") + ".");
+            terminal.line(
+                    "The topology has epoch " + outcome.revision().topology().epoch() + " now, and version "
+                            + outcome.revision().version() + ".");
             if (outcome.problem() == null) {
                 terminal.line("To go back: " + command(origin, "--reverse"));
             }
@@ -150,8 +153,8 @@ final class MoveText {
         }
     }
 
-    private static String command(TopologyName origin, String option) {
-        return "clockwise move -t " + Wording.shell(origin.toString()) + " " + option;
+    private static String command(@Nullable TopologyName origin, String option) {
+        return "clockwise move " + (origin == null ? "" : "-t " + Wording.shell(origin.toString()) + " ") + option;
     }
 
     /** {@code 12 ms}, {@code 2.5 s}, {@code 4 min}. */

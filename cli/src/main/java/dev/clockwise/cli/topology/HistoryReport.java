@@ -9,6 +9,7 @@ import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,20 +37,27 @@ record HistoryReport(List<Step> steps) implements Report {
                                 step.entry().revision().topology().nodes().size(), "node")
                         + "; the history begins here");
             } else if (step.entry().revision().state() == Revision.State.PLAIN) {
-                printEndOfMove(step, terminal);
-                step.plan().summary().forEach(line -> terminal.line("  " + line));
+                changes(step, step.plan()).forEach(line -> terminal.line("  " + line));
             }
         }
     }
 
-    private static void printEndOfMove(Step step, Terminal terminal) {
+    private static List<String> changes(Step step, Plan plan) {
         Revision previous = step.previous();
-        if (previous != null && previous.state() != Revision.State.PLAIN) {
-            terminal.line(
-                    step.entry().revision().completes(previous)
-                            ? "  the move has switched"
-                            : "  the move was cancelled");
+        Revision revision = step.entry().revision();
+        List<String> lines = new ArrayList<>(plan.summary());
+        if (previous == null || previous.state() == Revision.State.PLAIN) {
+            return lines;
         }
+        if (revision.topology().equals(previous.topology()) && !revision.completes(previous)) {
+            lines.clear();
+        }
+        lines.add(
+                0,
+                revision.completes(previous)
+                        ? "the move has switched: the keys are at their new servers"
+                        : "the move was cancelled");
+        return lines;
     }
 
     static void printHead(HistoryEntry entry, Terminal terminal) {

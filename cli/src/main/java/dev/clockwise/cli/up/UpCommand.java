@@ -242,7 +242,7 @@ public final class UpCommand implements Callable<Integer> {
         }
         if (inside != null) {
             terminal.line(
-                    "topology in " + inside.file() + ": edit it, raise its epoch and any version, and it is adopted");
+                    "topology in " + inside.file() + ": the router follows your edits if you raise epoch and version");
         }
         if (admin != null) {
             terminal.line(adminLine(admin, ""));

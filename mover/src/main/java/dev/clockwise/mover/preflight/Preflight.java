@@ -226,6 +226,11 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
     }
 
+    /** So long the deletes take at least. Only a rate of keys limits them. */
+    public Duration removalTime(Throttle throttle) {
+        return atRate(keys, throttle.keysPerSecond());
+    }
+
     private static Duration atRate(long amount, long perSecond) {
         return Duration.ofMillis(perSecond == 0 ? 0 : 1000 * amount / perSecond);
     }

@@ -126,7 +126,13 @@ final class LearnedCommands {
             return;
         }
         table = after;
-        LOG.info("node {} taught {}", node.quotedId(), Wording.plural(after.learned() - before.learned(), "command"));
+        LOG.info(
+                "node {} has {}",
+                node.quotedId(),
+                Wording.plural(
+                        after.learned() - before.learned(),
+                        "command that is new to the router",
+                        "commands that are new to the router"));
         if (after.learned() == CommandTable.MOST_LEARNED) {
             LOG.warn("{} commands were learned, which is the limit: others stay unknown", after.learned());
         }
