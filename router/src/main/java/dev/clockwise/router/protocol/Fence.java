@@ -37,10 +37,12 @@ public final class Fence {
      *
      * <p>A lost fence may have been higher than the caller knows. So the caller first gets a claim, and then asks the store.
      * If the claim is still there after that, nobody has raised the fence meanwhile.
+     *
+     * <p>A full server refuses {@code SET}, unless the script has written before. {@code PERSIST} is such a write.
      */
     private static final String RAISE = """
             -- clockwise:fence
-            local function set(value) redis.call('SET', KEYS[1], value) return value end
+            local function set(value) redis.pcall('PERSIST', KEYS[1]) redis.call('SET', KEYS[1], value) return value end
             local found = redis.pcall('GETRANGE', KEYS[1], 0, 99)
             if type(found) ~= 'string' then found = '' end
             local new, run = ARGV[1]:match('^(%d+) (%S+)')
