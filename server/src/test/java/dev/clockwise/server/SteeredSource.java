@@ -54,6 +54,11 @@ final class SteeredSource implements TopologySource {
     }
 
     @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
     public String name() {
         return "steered";
     }

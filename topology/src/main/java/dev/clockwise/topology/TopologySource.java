@@ -79,9 +79,7 @@ public interface TopologySource extends AutoCloseable {
     }
 
     /** Whether others may publish while this process cannot read the store. That is not so for a file. */
-    default boolean isRemote() {
-        return true;
-    }
+    boolean isRemote();
 
     /** All that the history still has, oldest first. The last entry is the current one. Waits for the store. */
     default List<HistoryEntry> history() {

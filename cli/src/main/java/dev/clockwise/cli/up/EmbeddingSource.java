@@ -192,6 +192,11 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     }
 
     @Override
+    public boolean isRemote() {
+        return file.isRemote();
+    }
+
+    @Override
     public String name() {
         return file.name();
     }

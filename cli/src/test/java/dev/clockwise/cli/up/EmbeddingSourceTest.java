@@ -60,6 +60,14 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         }
     }
 
+    /** A router that takes its file for a store would lower the fence of a mover. */
+    @Test
+    void itIsAFileAndNoRemoteStore() throws Exception {
+        try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
+            assertThat(source.isRemote()).isFalse();
+        }
+    }
+
     @Test
     void theFileHasAddressesMeanwhileAndCanBeServedAgain() throws Exception {
         Path file = write(1, 2);

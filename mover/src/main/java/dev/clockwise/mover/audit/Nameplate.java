@@ -28,7 +28,7 @@ record Nameplate(String router, String serves, long version, long standInMillis,
     static final String UNTOLD = "";
 
     private static final Pattern NAME = Pattern.compile(
-            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,18}),stand-in:(\\d{1,18}),at:(\\w*)|,version:(\\d{1,18}))? ");
+            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)|,version:(\\d{1,19}))? ");
 
     /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
     static String role(Topology topology, Node node) {
@@ -52,11 +52,12 @@ record Nameplate(String router, String serves, long version, long standInMillis,
                 plates.add(new Nameplate(
                         name.group(1),
                         name.group(2),
-                        Long.parseLong(name.group(3)),
+                        Long.parseUnsignedLong(name.group(3)),
                         Long.parseLong(name.group(4)),
                         name.group(5)));
             } else if (!name.group(1).startsWith(Nodes.MOVER)) {
-                silent.merge(name.group(1), name.group(6) == null ? 0 : Long.parseLong(name.group(6)), Math::max);
+                silent.merge(
+                        name.group(1), name.group(6) == null ? 0 : Long.parseUnsignedLong(name.group(6)), Math::max);
             }
         }
         plates.forEach(plate -> silent.remove(plate.router()));

@@ -56,6 +56,11 @@ final class UnclearSource implements TopologySource {
     }
 
     @Override
+    public boolean isRemote() {
+        return real.isRemote();
+    }
+
+    @Override
     public String name() {
         return real.name();
     }

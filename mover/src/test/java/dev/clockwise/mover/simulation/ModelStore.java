@@ -164,6 +164,11 @@ final class ModelStore {
         }
 
         @Override
+        public boolean isRemote() {
+            return true;
+        }
+
+        @Override
         public String name() {
             return "store";
         }

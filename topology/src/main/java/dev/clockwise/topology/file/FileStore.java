@@ -242,8 +242,9 @@ public final class FileStore implements Store {
             }
             try (Stream<Path> files = Files.list(folder)) {
                 return files.map(path -> path.getFileName().toString())
-                        .filter(name -> name.matches("[0-9]{1,18}\\.gz"))
-                        .map(name -> Long.valueOf(name.substring(0, name.indexOf('.'))))
+                        .filter(name -> name.matches("[0-9]{1,19}\\.gz"))
+                        .map(name -> Long.parseUnsignedLong(name.substring(0, name.indexOf('.'))))
+                        .filter(version -> version >= 0)
                         .sorted()
                         .toList();
             }
