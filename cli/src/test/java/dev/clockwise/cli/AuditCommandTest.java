@@ -97,6 +97,7 @@ class AuditCommandTest {
         set(MOVED, "new");
         assertThat(oldValues(served())).isZero();
         assertThat(oldValues(run("plan", "--remove c --json").json())).isEqualTo(3200);
+        assertThat(run("plan", "--remove c").err()).contains("only copies: keep them", "audit --remove");
         assertThat(run("plan", "--remove c --ask none").err()).isEmpty();
 
         assertThat(apply("--remove c").err()).contains("warning: node \"a\" already holds", "node \"b\"");

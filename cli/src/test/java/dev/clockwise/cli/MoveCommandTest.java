@@ -2,19 +2,23 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Topology;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +105,46 @@ class MoveCommandTest {
     @Test
     void theExpectedTimeIncludesThrottledDeletes() {
         assertThat(run(1, "move --throttle 4keys/s " + replace).text()).contains("Expect about 51 s.");
+    }
+
+    @Test
+    void theLastVersionsAreRefusedInOneLine() throws IOException {
+        Files.writeString(file, document(1, first).replace("version: 1", "version: " + (Long.MAX_VALUE - 1)));
+        assertThat(run(2, "move --yes " + replace).err())
+                .contains("too few versions")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void versionsOfNineteenDigitsHaveAHistory() throws IOException {
+        Files.writeString(file, document(1, first).replace("version: 1", "version: 1800000000000000000"));
+        run(0, "move --yes " + replace);
+        run(0, "move --yes --reverse");
+    }
+
+    @Test
+    void aDeadNewOwnerIsNoReasonToDelete() throws Exception {
+        try (TopologySource source = TopologySource.open(file)) {
+            Topology after =
+                    TopologyDocument.read(Files.writeString(file.resolveSibling("next.yaml"), document(2, second)));
+            Revision copying = source.current().thenCopying(after);
+            Revision holding = copying.thenHolding(Instant.EPOCH);
+            for (Revision next : List.of(copying, holding, holding.then(after))) {
+                source.propose(next.version() - 1, next, "test")
+                        .toCompletableFuture()
+                        .get();
+            }
+            String runId = ask(first, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+            try (Talk talk = first.connect()) {
+                talk.send("SET", Fence.KEY, Fence.text(holding.version(), runId));
+                talk.read();
+            }
+        }
+        second.close();
+        assertThat(run(1, "move --cancel --force").err())
+                .contains("the originals are kept", "docs/moving.md")
+                .doesNotContain("to delete them");
+        assertThat(ask(first, "GET k1")).contains("v");
     }
 
     @Test

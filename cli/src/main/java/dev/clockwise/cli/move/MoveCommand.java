@@ -58,9 +58,12 @@ import picocli.CommandLine.Spec;
             "  clockwise move topology.yaml next.yaml --yes",
             "  clockwise move -t topology.yaml --reverse",
             "",
-            "Exit code 0 means that it is done, even if a warning tells of leftover keys; 1 that it was not accepted, or somebody else ended it; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md."
+            "Exit code 0 means that it is done, even if a warning tells of leftover keys; 1 that it was not accepted, somebody else ended it, or a new owner may have lost keys; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md."
         })
 public final class MoveCommand implements Callable<Integer> {
+
+    /** One move publishes fewer. */
+    private static final int MOST_VERSIONS = 1 << 20;
 
     private final Terminal terminal;
     private final MoveText text;
@@ -124,6 +127,7 @@ public final class MoveCommand implements Callable<Integer> {
                 return run(origin, source, options, force ? Mover::cancelByForce : Mover::cancel);
             }
             Revision present = source.current();
+            requireVersionsLeft(present);
             NamedTopology before = new NamedTopology(origin.toString(), present);
             NamedTopology wanted = goal.after(origin, before, source, terminal);
             TopologyOptions.requireActive(wanted.topology());
@@ -145,6 +149,15 @@ public final class MoveCommand implements Callable<Integer> {
                 }
             }
             return run(origin, source, options, mover -> mover.move(present.topology(), after));
+        }
+    }
+
+    /** A move that ran out of versions could not even be cancelled. */
+    private static void requireVersionsLeft(Revision present) {
+        long highest = Math.max(present.version(), present.topology().epoch());
+        if (highest > Long.MAX_VALUE - MOST_VERSIONS) {
+            throw new Fault("too few versions are left after " + highest
+                    + ": stop all routers, and set a lower epoch and version; nothing was changed");
         }
     }
 
@@ -213,6 +226,9 @@ public final class MoveCommand implements Callable<Integer> {
             printJson(origin, outcome.end().name().toLowerCase(Locale.ROOT));
             show(() -> text.outcome(outcome, goal.namesOrigin() ? origin : null, before));
             text.problem(outcome, origin);
+            if (outcome.originalsKept()) {
+                return Exit.FOUND;
+            }
             return switch (outcome.end()) {
                 case MOVED -> Exit.FINE;
                 case CANCELLED -> goal.cancels() ? Exit.FINE : Exit.FOUND;

@@ -73,6 +73,7 @@ final class MoveJson {
     private static void writeOutcome(Outcome outcome, Json json) {
         json.number("version", outcome.revision().version())
                 .text("problem", outcome.problem())
+                .flag("originalsKept", outcome.originalsKept())
                 .number("keys", outcome.keys())
                 .number("bytes", outcome.bytes())
                 .number("compared", outcome.compared())

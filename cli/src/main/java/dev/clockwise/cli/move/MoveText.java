@@ -143,7 +143,10 @@ final class MoveText {
 
     /** On standard error, so it is told beside JSON too. */
     void problem(Outcome outcome, TopologyName origin) {
-        if (outcome.problem() != null) {
+        if (outcome.originalsKept()) {
+            terminal.warn("warning: " + outcome.problem());
+            terminal.warn("Delete nothing yet. Follow \"A new server has lost its keys\" in docs/moving.md.");
+        } else if (outcome.problem() != null) {
             String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
             switch (outcome.end()) {
                 case FAILED, OVERTAKEN -> terminal.tell("clockwise move: " + outcome.problem());

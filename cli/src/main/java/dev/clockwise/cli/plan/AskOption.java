@@ -99,7 +99,8 @@ public final class AskOption {
             terminal.tell(
                     applied
                             ? "note: the change is applied, so these values are served: docs/audit.md tells what to do"
-                            : "note: before the change, run clockwise audit --remove, and empty a server that joins (docs/audit.md)");
+                            : "note: if their present owners have lost these keys, they are the only copies: keep them. If not, run"
+                                    + " clockwise audit --remove before the change, and empty a server that joins (docs/audit.md)");
         }
         if (!old.unchecked().isEmpty()) {
             terminal.tell("note: could not check " + Wording.list(old.unchecked(), 3) + " for old values");

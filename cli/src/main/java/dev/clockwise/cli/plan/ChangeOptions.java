@@ -61,7 +61,7 @@ public final class ChangeOptions {
         Topology topology = before.topology();
         if (topology.epoch() == Long.MAX_VALUE) {
             throw new Fault("the topology is at the last epoch, " + topology.epoch()
-                    + ", and cannot change: lower it in " + before.name());
+                    + ", and cannot change: stop all routers, and lower it in " + before.name());
         }
         Topology placed = rule == null || rule.equals(topology.rule()) ? topology : placedBy(rule, topology);
         Topology changed = changed(placed);

@@ -208,12 +208,14 @@ final class Leftovers {
         /** A restart and a flush end the fence of the hold. Whoever writes it again knows a later version. */
         private void requireSafeCopy() {
             silenceOfAnOwner().ifPresent(silence -> {
+                job.tally().keepOriginals();
                 throw silence;
             });
             for (Line owner : servers.takers()) {
                 if (!trust.forced() && !waits.await(owner.hasFenceOfThisRun(last.version()))) {
-                    throw new Stop("node " + owner.node().quotedId() + " seems to have been restarted or flushed, and"
-                            + " the originals may be the only copies (see docs/moving.md)" + FORCE);
+                    job.tally().keepOriginals();
+                    throw new Stop(
+                            "node " + owner.node().quotedId() + " seems to have been restarted or flushed" + FORCE);
                 }
             }
         }

@@ -82,6 +82,7 @@ final class Move {
     private void run() {
         waits.meanwhile(this::lookAround);
         servers.requireApart(Set.of());
+        seal.requireRouters(begun.version());
 
         tally.step(Step.CLEAN);
         seal.againstMovers(begun.version()); // M2

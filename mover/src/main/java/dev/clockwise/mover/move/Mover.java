@@ -120,20 +120,22 @@ public final class Mover implements AutoCloseable {
         Document document = job.document();
         KnownKeys moved = KnownKeys.NONE;
         Stop problem = null;
+        boolean tookOver = false;
         for (int round = 0; ; round++) {
             Revision found = document.read();
+            tookOver |= round == 0 && found.next().isPresent();
             try {
                 if (document.hasSwitched(found)) {
                     break;
                 }
                 if (document.isTakenAway(found) || !LastMove.same(found.topology(), before)) {
-                    return giveWay(job, found, before, after);
+                    return giveWay(job, found, moving, tookOver);
                 }
                 if (waits.isStopped()) {
-                    return end(job, End.CANCELLED, giveUp(job, found, after));
+                    return end(job, End.CANCELLED, giveUp(job, found, after, tookOver));
                 }
                 if (problem != null && (!problem.isDoubt() || round >= MOST_ATTEMPTS)) {
-                    Optional.ofNullable(giveUp(job, found, after)).ifPresent(job.tally()::note);
+                    Optional.ofNullable(giveUp(job, found, after, tookOver)).ifPresent(job.tally()::note);
                     return end(job, End.FAILED, problem.getMessage() + "; the old owners serve all keys");
                 }
                 if (problem != null) {
@@ -143,7 +145,10 @@ public final class Mover implements AutoCloseable {
                 break;
             } catch (RuntimeException e) {
                 if (document.isSwitchConfirmed()) {
-                    return end(job, End.MOVED, leftBecause(e));
+                    if (!waits.isStopped()) { // only the new owners are asked after the switch
+                        job.tally().keepOriginals();
+                    }
+                    return end(job, End.MOVED, leftBecause(job, e));
                 }
                 if (problem == null || problem.isDoubt()) {
                     problem = asStop(e);
@@ -154,21 +159,29 @@ public final class Mover implements AutoCloseable {
             }
         }
         KnownKeys originals = moved;
-        return end(job, End.MOVED, removal(() -> Leftovers.removeOriginals(job, document.hold(), originals))); // M9
+        return end(
+                job, End.MOVED, removal(job, () -> Leftovers.removeOriginals(job, document.hold(), originals))); // M9
     }
 
-    private Outcome giveWay(Job job, Revision found, Topology before, Topology after) {
+    private Outcome giveWay(Job job, Revision found, MovingKeys moving, boolean tookOver) {
+        Topology before = moving.before().topology();
+        Topology after = moving.after().topology();
         String changed = job.document().changed(found);
         if (!Leftovers.serves(found, before)) {
             return end(job, End.OVERTAKEN, changed + ", so this move has ended; no key is lost");
         }
         job.tally().note(changed + ", which cancels the move");
-        return end(job, End.CANCELLED, giveUp(job, found, after));
+        return end(job, End.CANCELLED, giveUp(job, found, after, tookOver));
     }
 
     /** Ends this mover's own move. Gives why leftovers remain, or null. */
-    private @Nullable String giveUp(Job job, Revision found, Topology target) {
+    private @Nullable String giveUp(Job job, Revision found, Topology target, boolean tookOver) {
         if (job.document().isUntouched() || job.tally().attempts() == 0) {
+            return null;
+        }
+        if (!job.tally().hasTouchedServers() && !tookOver) {
+            // Nothing was copied. If this document is not the routers', the "copies" would be their keys.
+            makePlain(job, found);
             return null;
         }
         long last = found.next().isPresent() ? found.version() : Math.max(0, found.version() - 1);
@@ -189,29 +202,35 @@ public final class Mover implements AutoCloseable {
             }
         }
         Revision plain = now;
-        return removal(() -> Leftovers.finishEarlier(job, plain, trust));
+        return removal(job, () -> Leftovers.finishEarlier(job, plain, trust));
     }
 
     /** {@code last} is the last document of the move that is not plain. */
     private @Nullable String abandon(Job job, Revision found, Revision last) {
+        makePlain(job, found);
+        return removal(job, () -> waits.despiteOneStop(() -> Leftovers.removeCopies(job, last)));
+    }
+
+    private static void makePlain(Job job, Revision found) {
         if (found.state() != Revision.State.PLAIN) {
             job.tally().step(Step.CANCEL);
             job.document().publish(found.then(found.topology()));
         }
-        return removal(() -> waits.despiteOneStop(() -> Leftovers.removeCopies(job, last)));
     }
 
-    private static @Nullable String removal(Runnable work) {
+    private static @Nullable String removal(Job job, Runnable work) {
         try {
             work.run();
             return null;
         } catch (RuntimeException e) {
-            return leftBecause(e);
+            return leftBecause(job, e);
         }
     }
 
-    private static String leftBecause(RuntimeException problem) {
-        return "keys may be left at servers that do not own them: "
+    private static String leftBecause(Job job, RuntimeException problem) {
+        return (job.tally().keepsOriginals()
+                        ? "the originals are kept, because they may be the only copies: "
+                        : "keys may be left at servers that do not own them: ")
                 + asStop(problem).getMessage();
     }
 

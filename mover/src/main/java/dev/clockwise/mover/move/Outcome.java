@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param end who owns the keys now
  * @param problem why it failed or was overtaken; with the other ends, why leftover keys remain; else null
+ * @param originalsKept whether the problem is that a new owner may have lost keys
  * @param revision the newest document that the mover has seen
  * @param keys so many keys were copied
  * @param bytes so many bytes were copied
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record Outcome(
         End end,
         @Nullable String problem,
+        boolean originalsKept,
         Revision revision,
         long keys,
         long bytes,

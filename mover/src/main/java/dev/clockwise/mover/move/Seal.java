@@ -3,10 +3,12 @@ package dev.clockwise.mover.move;
 import dev.clockwise.mover.line.Line;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
+import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -18,7 +20,9 @@ import java.util.stream.Collectors;
 final class Seal {
     /** Subscriptions and nameplates have other names. They carry no keys. */
     private static final Pattern NAMED =
-            Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,18}) ", Pattern.MULTILINE);
+            Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,19}) ", Pattern.MULTILINE);
+
+    private static final int LISTED = 3;
 
     private final Servers servers;
     private final Document document;
@@ -39,6 +43,49 @@ final class Seal {
         this.waits = job.waits();
         this.tally = job.tally();
         this.options = job.options();
+    }
+
+    /** Comes before a server is touched. A move that the routers cannot follow would leave the keys out of their reach. */
+    void requireRouters(long begun) {
+        require(
+                awaitRouters(
+                        patienceForStart(), routers -> obstacle(routers, begun).isEmpty()),
+                begun);
+    }
+
+    private Duration patienceForStart() {
+        return options.patience().multipliedBy(3);
+    }
+
+    private void require(List<Client> routers, long begun) {
+        obstacle(routers, begun).ifPresent(why -> {
+            throw Stop.doubt(why);
+        });
+    }
+
+    /** A router connects to all takers when it hears of a move. Those that have not heard of it are shut out later. */
+    private Optional<String> obstacle(List<Client> routers, long begun) {
+        Set<String> absent = behind(routers, begun);
+        Set<String> following = names(routers);
+        following.removeAll(absent);
+        if (following.isEmpty() && !absent.isEmpty()) {
+            return Optional.of("no router follows this topology (" + Wording.list(List.copyOf(absent), LISTED)
+                    + " did not reach version " + begun + "): name the very file or store that the routers follow");
+        }
+        for (Line taker : servers.takers()) {
+            Set<String> outside = new TreeSet<>(following);
+            outside.removeAll(names(
+                    routers.stream().filter(each -> each.line().equals(taker)).toList()));
+            if (!outside.isEmpty()) {
+                return Optional.of("router " + Wording.list(List.copyOf(outside), LISTED) + " has no connection to "
+                        + Nodes.place(taker.node()) + ": see its log, and check the address, the firewall and TLS");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Set<String> names(List<Client> clients) {
+        return clients.stream().map(Client::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** M2. */
@@ -86,8 +133,10 @@ final class Seal {
      */
     void prepareHold(long begun) {
         List<Client> last = awaitRouters(
-                options.patience().multipliedBy(3),
-                routers -> behind(routers, begun).isEmpty());
+                patienceForStart(),
+                routers -> behind(routers, begun).isEmpty()
+                        && obstacle(routers, begun).isEmpty());
+        require(last, begun);
         for (String router : behind(last, begun)) {
             tally.note("router " + router + " has not followed to version " + begun + ", and is shut out until it does:"
                     + " it is stopped, cannot reach the store, or follows another copy of the file");
@@ -97,8 +146,7 @@ final class Seal {
 
     /** The routers that have no connection of this version. */
     private static Set<String> behind(List<Client> routers, long version) {
-        Set<String> names = new TreeSet<>();
-        routers.forEach(each -> names.add(each.name()));
+        Set<String> names = names(routers);
         routers.stream().filter(each -> each.version() >= version).forEach(each -> names.remove(each.name()));
         return names;
     }
@@ -125,7 +173,7 @@ final class Seal {
     private Set<String> kill(List<Client> clients, Predicate<Client> late) {
         List<Client> doomed = clients.stream().filter(late).toList();
         waits.each(doomed, client -> client.line().ask("CLIENT", "KILL", "ID", client.id()));
-        return doomed.stream().map(Client::name).collect(Collectors.toCollection(TreeSet::new));
+        return names(doomed);
     }
 
     /** A router that is ahead of the store would seem to confirm every hold. */
@@ -143,7 +191,8 @@ final class Seal {
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             for (Matcher found = NAMED.matcher(lists.get(i).toString()); found.find(); ) {
-                clients.add(new Client(lines.get(i), found.group(1), found.group(2), Long.parseLong(found.group(3))));
+                clients.add(new Client(
+                        lines.get(i), found.group(1), found.group(2), Long.parseUnsignedLong(found.group(3))));
             }
         }
         return clients;

@@ -21,6 +21,8 @@ final class Tally {
     private long removed;
     private long compared;
     private int attempts;
+    private boolean touched;
+    private boolean originalsKept;
 
     /** The longest of several spans of time. */
     private final class Longest {
@@ -53,10 +55,26 @@ final class Tally {
         if (step == Step.BEGIN) {
             attempts++;
         }
+        touched |= step == Step.CLEAN;
+        originalsKept = false;
     }
 
     int attempts() {
         return attempts;
+    }
+
+    /** Whether this mover has begun to change a server. */
+    boolean hasTouchedServers() {
+        return touched;
+    }
+
+    /** The problem that follows may be a loss at a new owner. A further step shows that it was none. */
+    void keepOriginals() {
+        originalsKept = true;
+    }
+
+    boolean keepsOriginals() {
+        return originalsKept;
     }
 
     void published(Revision revision, long sentAt) {
@@ -91,6 +109,7 @@ final class Tally {
         return new Outcome(
                 end,
                 problem,
+                problem != null && originalsKept,
                 revision,
                 keys,
                 bytes,

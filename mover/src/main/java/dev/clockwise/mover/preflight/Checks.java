@@ -153,7 +153,8 @@ final class Checks {
                     "version " + present.version() + " has not reached " + listed(behind)
                             + ": see clockwise topology routers; a router must follow this very file or store");
         }
-        if (ours.isEmpty() && !givers.isEmpty()) {
+        if (!givers.isEmpty()
+                && all.stream().allMatch(server -> server.routers().isEmpty())) {
             add(WARNING, "routers", "no router is connected: make sure that all clients will use the new topology");
         }
     }
@@ -247,11 +248,7 @@ final class Checks {
         } else if (doomed > 0) {
             Optional<String> why = whyOnlyCopies.get();
             if (why.isPresent()) {
-                add(
-                        RISK,
-                        "not-empty",
-                        deletes + ", which may be the only copies, because " + why.get()
-                                + ": to serve them again, use topology rollback");
+                add(RISK, "not-empty", deletes + ", which may be the only copies, because " + why.get());
             } else {
                 add(WARNING, "not-empty", deletes + ": an earlier change has left them, and no router serves them");
             }

@@ -86,9 +86,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         givers,
                         takers,
                         node -> wasOurs(node, source, present),
-                        () -> changedWithoutMove(source)
-                                ? Optional.of("the last change was no move")
-                                : lastHold(source).flatMap(last -> lossSince(last, present, taking, options)))
+                        () -> whyOnlyCopies(source, present, taking, options))
                 .run());
         return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
     }
@@ -147,6 +145,22 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 || source.history(present.version() - RECENT, present.version()).stream()
                         .map(HistoryEntry::revision)
                         .anyMatch(names);
+    }
+
+    /** Keys in the way are harmless only if a move has left them, and their owners have lost nothing since. */
+    private static Optional<String> whyOnlyCopies(
+            TopologySource source, Revision present, Set<String> taking, UnaryOperator<NodeOptions> options) {
+        String rollback = ": to serve them again, use topology rollback";
+        if (changedWithoutMove(source)) {
+            return Optional.of("the last change was no move" + rollback);
+        }
+        if (source.history().stream().allMatch(entry -> entry.revision().next().isEmpty())) {
+            return Optional.of("no move has left them: check that the routers follow " + source.name()
+                    + ", and the order of BEFORE and AFTER");
+        }
+        return lastHold(source)
+                .flatMap(last -> lossSince(last, present, taking, options))
+                .map(loss -> loss + rollback);
     }
 
     /** The hold before the last switch. Cancelled moves may lie behind it. */

@@ -27,6 +27,7 @@ import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Store;
@@ -104,6 +105,7 @@ class MoverTest {
         for (Talk talk : talks.values()) {
             talk.send("CONFIG", "SET", "save", "");
             talk.read();
+            talk.ask("CONFIG SET maxmemory 0");
             talk.ask("FLUSHALL");
         }
         for (Node node : two.nodes()) {
@@ -311,7 +313,7 @@ class MoverTest {
             Outcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
             assertThat(outcome.end()).isEqualTo(End.MOVED);
             assertThat(outcome.removed()).isZero();
-            assertThat(outcome.problem()).contains("node \"c\"");
+            assertThat(outcome.problem()).contains("node \"c\"", "the originals are kept");
             assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
             assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
         }
@@ -441,20 +443,73 @@ class MoverTest {
     void lateRoutersAndMoversAreKilledAndOthersStay() throws IOException {
         patience = Duration.ofMillis(10);
         try (Talk stopped = named(0, "stopped/0123abcd,version:0");
+                Talk slow =
+                        named(2, "slow/0123abcd,version:" + (source.current().version() + 1));
                 Talk earlier = named(2, Nodes.MOVER + "7/0123abcd,version:0");
                 Talk plate = named(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
                 Talk subscriber = named(0, "stopped/0123abcd")) {
             assertThat(assertEnds(End.MOVED, move(three)).notes())
                     .anyMatch(note -> note.contains("stopped/0123abcd has not followed"));
             assertThat(stopped.isClosed()).isTrue();
+            assertThat(slow.isClosed()).isTrue();
             assertThat(earlier.isClosed()).isTrue();
             assertThat(plate.ask("PING") + subscriber.ask("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
         }
     }
 
+    /** As if BEFORE and AFTER were swapped: the routers serve two nodes, and this document has three. */
     @Test
-    void aRouterThatIsAheadConfirmsNothing() throws IOException {
-        try (Talk foreign = named(0, "foreign/0123abcd,version:99")) {
+    void noServerIsTouchedIfNoRouterFollows() throws IOException {
+        patience = Duration.ofMillis(10);
+        publish(three, "a draft");
+        try (Talk router = named(0, "elsewhere/0123abcd,version:0")) {
+            Outcome outcome = move(two);
+            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            assertThat(outcome.problem()).contains("no router follows", "elsewhere/0123abcd");
+            assertThat(router.ask("CLIENT SETNAME gone")).isEqualTo("+OK\r\n");
+        }
+        assertThat(ask(a, "EXISTS " + Fence.KEY)).isEqualTo(":0\r\n");
+        publish(two, "what the routers serve");
+        assertServes(two);
+    }
+
+    @Test
+    void aRouterMustReachTheNewOwners() throws IOException {
+        patience = Duration.ofMillis(10);
+        try (Talk router = named(0, "walled/0123abcd,version:0")) {
+            Subscription following =
+                    source.watch(revision -> rename(router, "walled/0123abcd,version:" + revision.version()));
+            Outcome outcome = move(three);
+            following.close();
+            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            assertThat(outcome.problem()).contains("walled/0123abcd", "no connection to " + Nodes.place(c));
+            rename(router, "gone");
+        }
+        assertServes(two);
+    }
+
+    private static void rename(Talk talk, String name) {
+        try {
+            synchronized (talk) {
+                talk.ask("CLIENT SETNAME " + name);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aFullServerCanGiveKeys() {
+        ask(a, "CONFIG SET maxmemory 1");
+        assertThat(ask(a, "SET k v")).startsWith("-OOM");
+        assertEnds(End.MOVED, move(three));
+        assertServes(three);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {99, Long.MAX_VALUE})
+    void aRouterThatIsAheadConfirmsNothing(long version) throws IOException {
+        try (Talk foreign = named(0, "foreign/0123abcd,version:" + version)) {
             assertThat(move(three).problem()).contains("follows another document");
             foreign.ask("CLIENT SETNAME gone");
         }

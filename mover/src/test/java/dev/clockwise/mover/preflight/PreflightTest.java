@@ -160,6 +160,17 @@ class PreflightTest {
         }
     }
 
+    /** The user has swapped BEFORE and AFTER, and no router runs. */
+    @Test
+    void keysThatNoMoveHasLeftAreARisk() throws Exception {
+        Topology served = Topology.of(
+                Node.of("a").withAddress("127.0.0.1:" + filled(server(), 70).port()));
+        TopologySource draft =
+                new FixedTopologySource(served.plus(Node.of("b").withAddress("127.0.0.1:" + server().port())));
+        assertThat(told(Preflight.of(draft, draft.current(), served, false, options -> options)))
+                .contains("RISK not-empty", "only copies", "BEFORE and AFTER");
+    }
+
     @Test
     void aServerOfSomebodyElseIsARisk() throws Exception {
         RedisServer to = filled(server(), 7);
@@ -181,8 +192,8 @@ class PreflightTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, WARNING routers", "1, RISK routers", "2, RISK routers"})
-    void aRouterThatFollowsSomethingElseIsNamed(int version, String finding) throws Exception {
+    @CsvSource({"0, WARNING routers", "1, RISK routers", "2, RISK routers", "9223372036854775807, RISK routers"})
+    void aRouterThatFollowsSomethingElseIsNamed(long version, String finding) throws Exception {
         RedisServer from = server();
         try (Talk router = from.connect()) {
             router.ask("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0");

@@ -68,7 +68,7 @@ final class Entrance implements Greeting {
             if (problem == null && stored < fence) {
                 refused("it is fenced at version " + fence + ", and the source has version " + stored
                         + " only: publish the newest topology there with version " + fence + " or more;"
-                        + " if that version never existed, send DEL clockwise:fence to the server itself");
+                        + " only if no keys were moved, send DEL clockwise:fence to the server itself");
             } else {
                 long patience =
                         problem == null ? 2 * dialer.options().connectTimeout().toNanos() : 0;
