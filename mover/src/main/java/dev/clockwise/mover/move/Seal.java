@@ -70,7 +70,7 @@ final class Seal {
         following.removeAll(absent);
         if (following.isEmpty() && !absent.isEmpty()) {
             return Optional.of("no router follows this topology (" + Wording.list(List.copyOf(absent), LISTED)
-                    + " did not reach version " + begun + "): name the very file or store that the routers follow");
+                    + " did not hear of the move): name the very file or store that the routers follow");
         }
         for (Line taker : servers.takers()) {
             Set<String> outside = new TreeSet<>(following);
