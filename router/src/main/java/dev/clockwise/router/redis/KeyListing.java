@@ -82,8 +82,7 @@ final class KeyListing {
         }
         long there = Long.parseUnsignedLong(ValueParser.parse(elements.get(0)).toString());
         if (there >>> CURSOR_BITS != 0) {
-            return client.writing(out -> out.error("ERR the cursor of a node is too large to be passed on (was "
-                    + Long.toUnsignedString(there) + ")"));
+            return cursorTooLarge(client, there);
         }
         boolean last = there == 0 && index + 1 == table.active().size();
         long at = there == 0 ? index + 1L : index;
@@ -93,6 +92,11 @@ final class KeyListing {
             out.array(2).blob(Long.toUnsignedString(next)).array(keys.size());
             keys.forEach(out::raw);
         });
+    }
+
+    static ByteBuf cursorTooLarge(RedisClient client, long cursor) {
+        return client.writing(out -> out.error(
+                "ERR the cursor of a node is too large to be passed on (was " + Long.toUnsignedString(cursor) + ")"));
     }
 
     /** The number of a topology's first node in cursors. It is above 0, and the same in all routers. */

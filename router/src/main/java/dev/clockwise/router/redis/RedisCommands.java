@@ -137,7 +137,7 @@ public final class RedisCommands {
 
     private static boolean isSmallRead(CommandSpec spec, Treatment treatment, Request request) {
         return spec.kind() == CommandKind.READ
-                && (treatment == Treatment.KEYED || treatment == Treatment.SPLIT)
+                && (treatment == Treatment.KEYED || treatment == Treatment.SPLIT || treatment == Treatment.ELEMENT_SCAN)
                 && request.frame().readableBytes() < Memory.STEP;
     }
 
@@ -200,6 +200,9 @@ public final class RedisCommands {
             case KEYED, SPLIT, ANY -> send(client, spec, planner.plan(table, spec, request), pending);
             case EVERY -> atEveryNode(client, table, spec, request, pending);
             case SCAN -> listing.scan(client, table, request, pending);
+            case ELEMENT_SCAN ->
+                ElementScans.send(
+                        client, planner.plan(table, spec, request).parts().get(0), pending);
             case TRANSACTION -> client.transaction().serve(table, spec, request, pending);
             case BLOCKING -> blocking.serve(client, table, spec, request, pending);
             case SUBSCRIBE -> client.subscriptions().serve(hub, table, spec, request, pending);

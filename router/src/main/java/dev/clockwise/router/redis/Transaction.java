@@ -16,6 +16,7 @@ import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
@@ -23,6 +24,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -185,7 +187,7 @@ final class Transaction {
             LocalCommands.requireDatabaseZero(request);
         }
         boolean allowed = switch (spec.treatment()) {
-            case KEYED, SPLIT, ANY, CHANNEL, BLOCKING -> true;
+            case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
             default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(spec.name());
         };
         if (!allowed) {
@@ -268,9 +270,14 @@ final class Transaction {
         client.count(); // from here on the connection holds the commands
         client.awaitReplies();
         exec.sendBefore(Ask.frame("MULTI"), CommandKind.KEYLESS);
-        for (Queued command : commands) {
-            exec.sendBefore(
-                    Unpooled.wrappedBuffer(command.frame()), command.spec().kind());
+        for (int i = 0; i < commands.size(); i++) {
+            Queued command = commands.get(i);
+            ByteBuf frame = Unpooled.wrappedBuffer(command.frame());
+            if (command.spec().treatment() == Treatment.ELEMENT_SCAN) {
+                exec.scans.set(i);
+                frame = ElementScans.forServer(to.node(), frame);
+            }
+            exec.sendBefore(frame, command.spec().kind());
         }
         client.send(to, exec.countedAs(CommandKind.KEYLESS));
     }
@@ -283,6 +290,9 @@ final class Transaction {
 
         /** The error of a script can hold line ends, and then more bytes follow the reply. */
         private final boolean scripted;
+
+        /** The places of HSCAN, SSCAN and ZSCAN among the commands. */
+        private final BitSet scans = new BitSet(0);
 
         /** The first error of a command before it. The client was told QUEUED, so it hears of the error now. */
         private String cause = "";
@@ -332,8 +342,11 @@ final class Transaction {
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
                 reply.release();
                 pending.error(DISCARDED + " " + cause);
-            } else {
+            } else if (scans.isEmpty()) {
                 super.answered(reply);
+            } else {
+                pending.complete(() -> ElementScans.forClient(client, to.node(), reply, scans));
+                reply.release();
             }
         }
 

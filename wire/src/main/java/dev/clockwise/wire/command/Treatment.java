@@ -22,6 +22,8 @@ public enum Treatment {
     SUBSCRIBE("to the nodes of its channels"),
     /** Walks over one node after another, with a cursor of the router's own. */
     SCAN("over one node after another"),
+    /** Sends it to the node of its key, and marks the cursor with that server. */
+    ELEMENT_SCAN("to the node of its key, with a cursor of the router's own"),
     /** Does not serve it, and says why. */
     REFUSED("refused");
 
