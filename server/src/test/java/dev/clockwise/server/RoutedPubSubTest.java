@@ -2,6 +2,7 @@ package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What subscribers see who listen to three nodes through the router. */
 @Tag("every-redis")
@@ -264,6 +267,32 @@ class RoutedPubSubTest {
         }
         try (Talk node = fresh.connect()) {
             assertThat(node.ask("PUBSUB NUMSUB " + moved.get(0))).isEqualTo(array(moved.get(0), ":1"));
+        }
+    }
+
+    /** The ids are those of the three servers, in their order. A fourth is at the first server too. */
+    @ParameterizedTest
+    @ValueSource(strings = {"axc", "bac", "abcd"})
+    void messagesComeOnceWhenServersChangeTheirIds(String ids) throws Exception {
+        List<String> channels = List.of(channelOf("a"), channelOf("b"), channelOf("c"));
+        try (Talk byPattern = fleet.talk()) {
+            byPattern.ask("PSUBSCRIBE c*");
+            for (String channel : channels) {
+                client.ask("SUBSCRIBE " + channel);
+            }
+            List<Node> renamed = new ArrayList<>();
+            for (int i = 0; i < ids.length(); i++) {
+                renamed.add(TestFleet.node(ids.charAt(i), nodes.get(i % 3).port()));
+            }
+            Topology before = fleet.topology();
+            fleet.change(Topology.of(before.rule(), renamed).withEpoch(before.nextEpoch()));
+            for (int round = 0; round < 5; round++) {
+                for (String channel : channels) {
+                    publisher.ask("PUBLISH " + channel + " " + round);
+                    assertThat(next(client)).isEqualTo(array("message", channel, "" + round));
+                    assertThat(next(byPattern)).isEqualTo(array("pmessage", "c*", channel, "" + round));
+                }
+            }
         }
     }
 

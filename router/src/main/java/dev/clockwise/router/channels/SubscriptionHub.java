@@ -2,6 +2,7 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the clients of an event loop listen to, and the connections on which that comes: one to each node, for all
+ * What the clients of an event loop listen to, and the connections on which that comes: one to each server, for all
  * clients. A channel belongs to the node of its position as a key does; patterns, and the channels on which nodes tell of
  * their own keys, are listened to at every node. Used in that loop.
  *
@@ -41,7 +42,12 @@ public final class SubscriptionHub implements TableWatcher {
     private final FleetLoop loop;
     private final FanOut fanOut;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
-    private final Map<Endpoint, SubscriberConnection> feeds = new HashMap<>();
+
+    /** By server, whatever the id of its node is. A second connection there would bring each message twice. */
+    private final Map<String, SubscriberConnection> feeds = new HashMap<>();
+
+    /** The servers of nodes, so that no address is parsed for each message. */
+    private final Map<Endpoint, String> servers = new HashMap<>();
 
     private @Nullable Handover handover;
     private int changes;
@@ -91,9 +97,13 @@ public final class SubscriptionHub implements TableWatcher {
     private List<SubscriberConnection> feeds(RoutingTable table, Topic topic) {
         List<SubscriberConnection> found = new ArrayList<>();
         for (Node node : homes(table, topic)) {
-            found.add(feeds.computeIfAbsent(Endpoint.of(node), absent -> new SubscriberConnection(this, loop, node)));
+            found.add(feeds.computeIfAbsent(server(node), absent -> new SubscriberConnection(this, loop, node)));
         }
         return found;
+    }
+
+    private String server(Node node) {
+        return servers.computeIfAbsent(Endpoint.of(node), absent -> MovingKeys.server(node));
     }
 
     private static List<Node> homes(RoutingTable table, Topic topic) {
@@ -148,6 +158,7 @@ public final class SubscriptionHub implements TableWatcher {
 
     @Override
     public void changed(RoutingTable now) {
+        servers.clear();
         boolean wasMoving = moving;
         moving = now.isMoving();
         if (wasMoving && !moving) {
@@ -166,7 +177,7 @@ public final class SubscriptionHub implements TableWatcher {
     /** The connection to a node, if there is one. */
     @Nullable
     SubscriberConnection feedOf(Node node) {
-        return feeds.get(Endpoint.of(node));
+        return node.isNone() ? null : feeds.get(server(node));
     }
 
     /** A message has arrived. Its bytes stay the caller's. */
