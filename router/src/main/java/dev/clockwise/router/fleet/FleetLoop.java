@@ -97,7 +97,7 @@ public final class FleetLoop {
         this.flush = new LoopFlush(loop);
         this.dialer = new Dialer(environment, loop, flush, options, dialing);
         this.state = state;
-        this.observer = state.observer(first);
+        this.observer = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
         this.table = state.table();
     }
 

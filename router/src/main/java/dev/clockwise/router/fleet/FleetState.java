@@ -114,14 +114,16 @@ final class FleetState {
      * Hears of the connections of an event loop.
      *
      * @param first whether it is the first of the loops: if each counted, one failure would be as many as there are loops
+     * @param reached hears of each connection that begins to serve
      */
-    NodeObserver observer(boolean first) {
+    NodeObserver observer(boolean first, Consumer<Node> reached) {
         return new NodeObserver() {
             @Override
             public void connected(Node node) {
                 if (first) {
                     tell(node, NodeHealth::connected);
                 }
+                reached.accept(node);
             }
 
             @Override

@@ -1,5 +1,6 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.Node;
 import java.util.concurrent.CompletableFuture;
 
 /** Hears of routing tables in one event loop, before commands go by them. */
@@ -15,4 +16,7 @@ public interface TableWatcher {
 
     /** A table holds from now on. Be quick: during a move clients wait. */
     void changed(RoutingTable now);
+
+    /** A shared connection of this loop has reached a node, perhaps after a restart. Send nothing on it now. */
+    default void connected(Node node) {}
 }

@@ -1,0 +1,96 @@
+package dev.clockwise.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Nodes get the functions that they lack. Other code under the same name is told, and never spread. */
+class FunctionsTest extends OnTwoServers {
+
+    @BeforeEach
+    void needsFunctions() throws IOException {
+        assumeTrue(serversKnow("FUNCTION"));
+        Warnings.take();
+    }
+
+    /** Loads a library with one function of the same name. */
+    private static void load(Talk talk, String name, int result) throws IOException {
+        String code = "#!lua name=" + name + "\nredis.register_function('" + name + "', function() return " + result
+                + " end)";
+        talk.send("FUNCTION", "LOAD", "REPLACE", code);
+        assertThat(reply(talk)).startsWith("$");
+    }
+
+    private static void awaitResult(Talk server, String function, int result) {
+        eventually(() -> assertThat(server.ask("FCALL " + function + " 0")).isEqualTo(":" + result + "\r\n"));
+    }
+
+    private static void awaitWarning(String... parts) {
+        List<String> told = new ArrayList<>();
+        eventually(() -> {
+            told.addAll(Warnings.take());
+            assertThat(told).anySatisfy(line -> assertThat(line).contains(parts));
+        });
+    }
+
+    private void awaitConnections() {
+        fleet.listener()
+                .fleet()
+                .inEachLoop(loop -> Stages.all(loop.table().active().stream()
+                        .map(node -> loop.to(node).connectNow())
+                        .toList()))
+                .join();
+    }
+
+    @Test
+    void otherCodeAtAJoiningNodeIsTold() throws Exception {
+        route(firstPort);
+        Talk client = client();
+        load(client, "price", 2);
+        load(second, "price", 1);
+        apply(Change.NODE_JOINS);
+        awaitWarning("library 'price'", "\"a\"", "\"b\"", "FUNCTION LOAD REPLACE");
+        awaitResult(first, "price", 2);
+        load(client, "price", 2);
+        awaitResult(second, "price", 2);
+    }
+
+    @Test
+    void codeOnWhichNodesDifferIsNotSpread() throws Exception {
+        route(firstPort, secondPort);
+        Talk client = client();
+        load(client, "price", 2);
+        load(client, "tax", 3);
+        load(first, "price", 1);
+        awaitConnections();
+        RedisServer joining = closedLater(RedisServer.start());
+        Talk third = closedLater(joining.connect());
+        fleet.change(fleet.topology().plus(TestFleet.node('c', joining.port())));
+        awaitResult(third, "tax", 3);
+        assertThat(third.ask("FCALL price 0")).startsWith("-ERR Function not found");
+        awaitWarning("library 'price'", "\"c\"");
+    }
+
+    @Test
+    void aNodeThatRestartsEmptyGetsFunctionsAndScriptsBack() throws Exception {
+        RedisServer before = closedLater(RedisServer.start());
+        route(before.port(), secondPort);
+        Talk client = client();
+        load(client, "price", 2);
+        Object script = value(client, "SCRIPT LOAD return(7)");
+        awaitConnections();
+        before.close();
+        Talk restarted =
+                closedLater(closedLater(RedisServer.start(before.port())).connect());
+        awaitResult(restarted, "price", 2);
+        eventually(() -> assertThat(restarted.ask("EVALSHA " + script + " 0")).isEqualTo(":7\r\n"));
+    }
+}
