@@ -70,6 +70,6 @@ record Server(Line line, Halt halt) {
 
     @Override
     public String toString() {
-        return "node " + line.node().quotedId();
+        return Line.name(line.node());
     }
 }

@@ -42,6 +42,11 @@ public final class Line {
         return node;
     }
 
+    /** A node and its server, for people. In a move, one node can have two servers. */
+    public static String name(Node node) {
+        return "node " + node.quotedId() + " (" + Nodes.place(node) + ")";
+    }
+
     /** Sends a command. An error reply fails the result. */
     public CompletableFuture<Value> ask(String... words) {
         return ask(List.of(words), List.of());
@@ -91,7 +96,7 @@ public final class Line {
     }
 
     private String failed(String command, String error) {
-        return command + " failed at node " + node.quotedId() + ": " + error;
+        return command + " failed at " + name(node) + ": " + error;
     }
 
     /** A field of {@code INFO}. */
