@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A key that would block its server if one command copied it.
+ * A key that blocks its server if one command copies it. So it is copied in pieces, if that loses nothing.
  *
  * @param key its name
  * @param type as {@code TYPE} tells it
  * @param elements its fields, members or entries; 0 for a string
  * @param bytes about so much memory it takes
+ * @param whole whether pieces would lose something; then one command copies it, and all clients of both servers wait
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody changes or compares the array
-public record BigKey(byte[] key, String type, long elements, long bytes) {
+public record BigKey(byte[] key, String type, long elements, long bytes, boolean whole) {
     /** A key with more elements is big. */
     public static final int ELEMENTS = 2_000;
 
@@ -27,6 +28,14 @@ public record BigKey(byte[] key, String type, long elements, long bytes) {
     public static final int BYTES = 256 * 1024;
 
     private static final long NANOS_PER_ELEMENT = 3_000;
+
+    /** DUMP and RESTORE together took 6 to 36 ns for each byte of memory, with arrays, streams and vector sets. */
+    private static final long NANOS_PER_WHOLE_BYTE = 40;
+
+    /** A key of which only the type tells whether it is copied whole. */
+    public BigKey(byte[] key, String type, long elements, long bytes) {
+        this(key, type, elements, bytes, !Pieces.canRead(type));
+    }
 
     /** The big ones among some keys of a server. It reads no values, and keeps to the default budget. */
     public static CompletableFuture<List<BigKey>> among(Line line, List<byte[]> keys) {
@@ -48,7 +57,8 @@ public record BigKey(byte[] key, String type, long elements, long bytes) {
 
     /** About so long its copy takes on a fast network. */
     public Duration copyTime() {
-        return Copied.estimate(1, bytes).plusNanos(elements * NANOS_PER_ELEMENT);
+        return Copied.estimate(1, bytes)
+                .plusNanos(elements * NANOS_PER_ELEMENT + (whole ? bytes * NANOS_PER_WHOLE_BYTE : 0));
     }
 
     /** Its name for people: one short line. */

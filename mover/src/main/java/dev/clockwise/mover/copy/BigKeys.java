@@ -4,7 +4,6 @@ import static dev.clockwise.mover.copy.Steps.done;
 import static dev.clockwise.mover.copy.Steps.oneByOne;
 import static dev.clockwise.mover.copy.Steps.repeatWhile;
 
-import dev.clockwise.mover.line.Stop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,7 +23,7 @@ final class BigKeys {
     private static final class Known {
         BigKey size;
         int tries;
-        long groups;
+        long unnamed;
 
         Known(BigKey size) {
             this.size = size;
@@ -43,10 +42,7 @@ final class BigKeys {
     }
 
     void found(Key key, BigKey size) {
-        if (!Pieces.canRead(size.type())) {
-            throw new Stop("the key \"" + key + "\" has " + size.bytes() + " bytes, and its type " + size.type()
-                    + " cannot be copied in pieces; the limit is " + BigKey.BYTES + ": split or delete it");
-        }
+        OnePiece.requireFits(size);
         if (!isBig(key)) {
             untold.add(size);
         }
@@ -108,7 +104,7 @@ final class BigKeys {
         big.tries++;
         source.changes().strike(key);
         return Reading.size(source.server(), key).thenCompose(reading -> {
-            if (reading.big() == null || !reading.big().type().equals(big.size.type())) {
+            if (reading.big() == null || !isCopiedAlike(reading.big(), big.size)) {
                 source.changes().add(key);
                 return done();
             }
@@ -121,8 +117,12 @@ final class BigKeys {
                     .thenCompose(empty ->
                             repeatWhile(() -> pieces.hasMore() && !hasChanged(key), () -> copyPiece(pieces, target)))
                     .thenCompose(over -> complete(reading, pieces, target))
-                    .thenRun(() -> big.groups = pieces.groupsDigest());
+                    .thenRun(() -> big.unnamed = pieces.unnamedDigest());
         });
+    }
+
+    private static boolean isCopiedAlike(BigKey one, BigKey other) {
+        return one.type().equals(other.type()) && one.whole() == other.whole();
     }
 
     private boolean hasChanged(Key key) {
@@ -133,6 +133,7 @@ final class BigKeys {
         long before = source.bytes();
         return source.spend(budget, pieces::next)
                 .thenCompose(commands -> hasChanged(pieces.key) ? done() : source.write(target, commands))
+                .exceptionallyCompose(problem -> CompletableFuture.failedFuture(pieces.explain(problem)))
                 .thenCompose(written -> source.pay(0, source.bytes() - before));
     }
 
@@ -174,8 +175,11 @@ final class BigKeys {
         }
         Pieces groups = StreamPieces.groupsOnly(source.server(), big.size);
         return repeatWhile(groups::hasMore, () -> source.spend(budget, groups::next))
-                .thenRun(() -> {
-                    if (groups.isTorn() || groups.groupsDigest() != big.groups) {
+                .thenCompose(over -> Reading.size(source.server(), key))
+                .thenAccept(now -> {
+                    // The stream may have become special while its pieces were read. Then the digests are equal.
+                    boolean alike = now.big() != null && isCopiedAlike(now.big(), big.size);
+                    if (!alike || groups.isTorn() || groups.unnamedDigest() != big.unnamed) {
                         source.changes().add(key);
                     }
                 });

@@ -5,6 +5,7 @@ import static dev.clockwise.mover.copy.Words.listOf;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.Node;
+import dev.clockwise.mover.line.Line;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.wire.resp.Value;
@@ -22,11 +23,12 @@ import java.util.function.Predicate;
 /**
  * The moving keys that have changed at a source since they were read.
  *
- * <p>Tracking names most of them. It does not name a stream whose consumer groups change. So this also watches how often
- * the server has run such commands.
+ * <p>Tracking names most of them. It does not name a stream whose consumer groups or IDMP state change. So this also watches
+ * how often the server has run such commands.
  */
 final class Changes {
-    private static final List<String> ON_ANY_STREAM = List.of("cmdstat_xgroup", "cmdstat_xsetid");
+    private static final List<String> ON_ANY_STREAM =
+            List.of("cmdstat_xgroup", "cmdstat_xsetid", "cmdstat_xcfgset", "cmdstat_xidmprecord");
     private static final List<String> ON_GROUPS = List.of(
             "cmdstat_xreadgroup",
             "cmdstat_xack",
@@ -62,11 +64,10 @@ final class Changes {
             if (parts.get(1) instanceof Value.Values keys) {
                 keys.values().forEach(key -> names.accept(bytesOf(key)));
             } else {
-                halt.because(Stop.doubt("node " + node.quotedId() + " was flushed"));
+                halt.because(Stop.doubt(Line.name(node) + " was flushed"));
             }
         };
-        Runnable lost =
-                () -> halt.because(Stop.doubt("the tracking connection to node " + node.quotedId() + " was lost"));
+        Runnable lost = () -> halt.because(Stop.doubt("the tracking connection to " + Line.name(node) + " was lost"));
         return new Server(nodes.tracking(node, pushes, lost), halt);
     }
 

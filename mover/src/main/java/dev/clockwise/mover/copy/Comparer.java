@@ -93,8 +93,8 @@ final class Comparer {
 
     private CompletableFuture<Void> digests(Target target, BigKey size, long expiry) {
         Key key = new Key(size.key());
-        Pieces original = Pieces.of(source.server(), size, 0);
-        Pieces copy = Pieces.of(target.server(), size, 0);
+        Pieces original = Pieces.ofElements(source.server(), size, 0);
+        Pieces copy = Pieces.ofElements(target.server(), size, 0);
         return sideBySide(
                         List.of(original, copy),
                         pieces -> repeatWhile(

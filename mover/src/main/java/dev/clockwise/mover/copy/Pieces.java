@@ -29,13 +29,18 @@ abstract class Pieces {
         this.bytesPerElement = size.bytes() / Math.max(1, size.elements());
     }
 
-    /** The types of modules cannot be read. */
+    /** Other types, such as arrays and those of modules, cannot be read. */
     static boolean canRead(String type) {
         return List.of("string", "list", "zset", "set", "hash", "stream").contains(type);
     }
 
-    /** {@code ahead} is added to the expiry of each field. */
+    /** The pieces for a copy. {@code ahead} is added to the expiry of each field. */
     static Pieces of(Server server, BigKey size, long ahead) {
+        return size.whole() ? new OnePiece(server, size) : ofElements(server, size, ahead);
+    }
+
+    /** The same, but never whole. That is enough for a digest. */
+    static Pieces ofElements(Server server, BigKey size, long ahead) {
         return switch (size.type()) {
             case "string" -> new OfString(server, size);
             case "list", "zset" -> new ByRank(server, size);
@@ -93,6 +98,16 @@ abstract class Pieces {
     /** The digest of what can change without being named. */
     long groupsDigest() {
         return 0;
+    }
+
+    /** The same, and also what two servers may tell differently. Compare it only at one server. */
+    long unnamedDigest() {
+        return groupsDigest();
+    }
+
+    /** The problem to tell if a piece could not be copied. */
+    Throwable explain(Throwable problem) {
+        return problem;
     }
 
     /** When the first field expires; {@link Long#MAX_VALUE} for never. */

@@ -41,7 +41,12 @@ record Reading(
      * Arguments: microseconds of work; 1 to read values, else 0; the most elements and the most bytes of a small key.
      *
      * <p>The reply has one item for each key, until the work is used up. A small string without expiry is only its value.
-     * Any other key is {type, expiry, value}. A big key is {type, expiry, elements, bytes}.
+     * Any other key is {type, expiry, value}. A big key is {type, expiry, elements, bytes, special}.
+     *
+     * <p>Special is 1 for a stream that pieces cannot carry. It has pending entries without a consumer (XNACK). Or XINFO has
+     * a field that we do not know and that is not 0, such as the counters of IDMP.
+     *
+     * <p>Lua rounds the latest expiries up, and then they overflow. So they are cut to about 70 million years.
      */
     private static final byte[] SCRIPT = word("""
             -- clockwise:read
@@ -49,12 +54,28 @@ record Reading(
             local work, values, mostElements, mostBytes = 0 + ARGV[1], ARGV[2] == '1', 0 + ARGV[3], 0 + ARGV[4]
             local lengths = {hash = 'HLEN', set = 'SCARD', zset = 'ZCARD', list = 'LLEN', stream = 'XLEN'}
             local since7 = rawget(redis, 'REDIS_VERSION')
+            local function special(key)
+              local known = ' length radix-tree-keys radix-tree-nodes last-generated-id max-deleted-entry-id entries-added '
+                .. 'recorded-first-entry-id groups first-entry last-entry idmp-duration idmp-maxsize '
+              local info = call('XINFO', 'STREAM', key)
+              for i = 1, #info, 2 do
+                if info[i + 1] ~= 0 and not known:find(' ' .. info[i] .. ' ', 1, true) then return 1 end
+              end
+              for _, group in ipairs(call('XINFO', 'GROUPS', key)) do
+                local pending = call('XPENDING', key, group[2])
+                local unowned = pending[1]
+                for _, consumer in ipairs(pending[4] or {}) do unowned = unowned - consumer[2] end
+                if unowned > 0 then return 1 end
+              end
+              return 0
+            end
             for i, key in ipairs(KEYS) do
               local expiry = call(since7 and 'PEXPIRETIME' or 'PTTL', key)
               if expiry >= 0 and not since7 then
                 local now = call('TIME')
                 expiry = expiry + now[1] * 1000 + math.floor(now[2] / 1000)
               end
+              if expiry > 2^62 then expiry = 2^61 end
               local kind, elements, bytes, value = call('TYPE', key).ok, 0, 0, ''
               if kind == 'string' then
                 bytes = call('STRLEN', key)
@@ -65,7 +86,7 @@ record Reading(
                 work = work - 4 - math.min(elements, mostElements) / 4
               end
               if kind ~= 'none' and (elements > mostElements or bytes > mostBytes) then
-                out[i] = {kind, expiry, elements, bytes}
+                out[i] = {kind, expiry, elements, bytes, kind:find('^stream') and special(key) or nil}
               else
                 if values and kind ~= 'none' then
                   value = call(kind == 'string' and 'GET' or 'DUMP', key)
@@ -116,8 +137,9 @@ record Reading(
         if (parts.size() == 3) {
             return new Reading(key, type, expiry, bytesOf(parts.get(2)), null);
         }
-        BigKey big = new BigKey(
-                key.bytes(), type.equals(GROUPS) ? STREAM : type, numberOf(parts.get(2)), numberOf(parts.get(3)));
+        String plainType = type.equals(GROUPS) ? STREAM : type;
+        boolean whole = !Pieces.canRead(plainType) || (parts.size() > 4 && numberOf(parts.get(4)) == 1);
+        BigKey big = new BigKey(key.bytes(), plainType, numberOf(parts.get(2)), numberOf(parts.get(3)), whole);
         return new Reading(key, type, expiry, EMPTY, big);
     }
 

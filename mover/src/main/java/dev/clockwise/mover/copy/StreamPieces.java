@@ -55,6 +55,7 @@ final class StreamPieces extends Pieces {
 
     private final boolean withEntries;
     private final Digest groups = new Digest();
+    private final Digest idmp = new Digest();
     private final List<Value> groupNames = new ArrayList<>();
     private final List<byte[][]> closing = new ArrayList<>();
     private @Nullable Id lastId;
@@ -70,7 +71,7 @@ final class StreamPieces extends Pieces {
         return new StreamPieces(server, size, true);
     }
 
-    /** Reads only what {@link #groupsDigest} needs. */
+    /** Reads only what {@link #unnamedDigest} needs. */
     static Pieces groupsOnly(Server server, BigKey size) {
         return new StreamPieces(server, size, false);
     }
@@ -78,6 +79,11 @@ final class StreamPieces extends Pieces {
     @Override
     long groupsDigest() {
         return groups.sum();
+    }
+
+    @Override
+    long unnamedDigest() {
+        return groups.sum() + idmp.sum();
     }
 
     @Override
@@ -107,6 +113,12 @@ final class StreamPieces extends Pieces {
                     lastId,
                     option("ENTRIESADDED", stream.apply("entries-added")),
                     option("MAXDELETEDID", stream.apply("max-deleted-entry-id"))));
+            Value duration = stream.apply("idmp-duration");
+            if (!(duration instanceof Value.Nothing)) {
+                Value most = stream.apply("idmp-maxsize");
+                idmp.add(duration, most, stream.apply("iids-added"));
+                closing.add(command("XCFGSET", key, "IDMP-DURATION", duration, "IDMP-MAXSIZE", most));
+            }
         }
     }
 

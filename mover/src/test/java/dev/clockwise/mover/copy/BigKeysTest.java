@@ -3,6 +3,7 @@ package dev.clockwise.mover.copy;
 import static dev.clockwise.mover.copy.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BigKeysTest extends TwoServers {
@@ -87,5 +89,140 @@ class BigKeysTest extends TwoServers {
         }
         run(atTarget, "HPERSIST big FIELDS 1 f7");
         assertThat(failure(copier.compare())).hasMessageContaining("another value");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReleasedEntryStaysReleased(boolean beforeTheCopy) throws IOException {
+        bigStreamIfKnown("XNACK");
+        if (!beforeTheCopy) {
+            copier.copy().join();
+        }
+        run(atSource, "XNACK s g FAIL IDS 1 3-1");
+        if (beforeTheCopy) {
+            copier.copy().join();
+        }
+        copyTheRest();
+        assertEqualServers("s");
+        assertThat(atTarget.ask("XPENDING s g")).isEqualTo(atSource.ask("XPENDING s g"));
+    }
+
+    @Test
+    void aRetryAddsNoDuplicateAfterTheCopy() throws IOException {
+        bigStreamIfKnown("XCFGSET");
+        run(atSource, "XCFGSET s IDMP-DURATION 3000 IDMP-MAXSIZE 500; EXPIRE s 9000");
+        String id = atSource.ask("XADD s IDMP p m1 * a b");
+        copier.copy().join();
+        copyTheRest();
+        assertEqualServers("s");
+        assertThat(atTarget.ask("XADD s IDMP p m1 * a b")).isEqualTo(id);
+    }
+
+    @Test
+    void settingsOfAStreamGoInPieces() throws IOException {
+        bigStreamIfKnown("XCFGSET");
+        run(atTarget, "CONFIG SET stream-idmp-maxsize 7");
+        run(atSource, "XCFGSET s IDMP-DURATION 3000");
+        copier.copy().join();
+        assertEqualServers("s");
+        assertThat(atSource.ask("INFO commandstats")).doesNotContain("cmdstat_dump");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 2_100})
+    void changesOfIdmpArriveThoughTrackingDoesNotNameThem(int entries) throws IOException {
+        assumeKnown("XIDMPRECORD");
+        // The ids lie in the future. Redis forgets the IDMP state of old ones.
+        times(entries, "XADD s 9000000000000-# f #");
+        copier.copy().join();
+        for (String change : List.of(
+                "XCFGSET s IDMP-DURATION 3000",
+                "XIDMPRECORD s p m1 9000000000000-1",
+                "XIDMPRECORD s p m2 9000000000000-2",
+                "XCFGSET s IDMP-MAXSIZE 500")) {
+            run(atSource, change);
+            copyTheRest();
+            assertEqualServers("s");
+        }
+    }
+
+    @Test
+    void aWholeStreamIsCopiedAgainOnlyForItsOwnGroups() throws IOException {
+        bigStreamIfKnown("XNACK");
+        run(atSource, "XNACK s g FAIL IDS 1 3-1");
+        copier.copy().join();
+        run(atSource, "XACK other g 1-1");
+        copyTheRest();
+        assertThat(atTarget.ask("INFO commandstats")).contains("cmdstat_restore:calls=1,");
+        run(atSource, "XNACK s g FAIL IDS 1 4-1");
+        copyTheRest();
+        assertEqualServers("s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ARSET,ARSET k # xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx,ARGET k 77",
+        "VADD,VADD k VALUES 2 # 1 e#,VCARD k"
+    })
+    void anUnknownTypeGoesWhole(String name, String write, String read) throws IOException {
+        assumeKnown(name);
+        times(5_000, write);
+        run(atSource, "EXPIRE k 9000");
+        assertThat(BigKey.among(nodes.line(from), List.of(command("k"))).join()).hasSize(1);
+        copier.copy().join();
+        copyTheRest();
+        assertThat(atTarget.ask(read)).isEqualTo(atSource.ask(read));
+        assertThat(number(atTarget, "TTL k")).isPositive();
+    }
+
+    /** An old server has no unknown type. So a hash gets the name of one. */
+    @Test
+    void aWholeKeyIsOneCommandAndTakesLonger() throws IOException {
+        times(3_000, "HSET k f# #");
+        BigKey size = new BigKey(Words.word("k"), "unknown", 0, 5_000_000);
+        Pieces pieces = Pieces.of(new Server(nodes.line(from), new Halt()), size, 0);
+        atTarget.ask(pieces.next(1).join().get(0));
+        assertThat(pieces.hasMore()).isFalse();
+        assertEqualServers();
+        assertThat(size.copyTime())
+                .isGreaterThan(Copied.estimate(1, size.bytes()).multipliedBy(4));
+    }
+
+    @Test
+    void aHugeKeyIsRefusedBeforeItBlocksItsServer() throws IOException {
+        assumeKnown("ARSET");
+        atSource.ask(
+                command("EVAL", "local v = ('x'):rep(2^20) for i = 1, 130 do redis.call('ARSET', 'k', i, v) end", 0));
+        assertThat(failure(copier.copy())).hasMessageContainingAll("\"k\"", "the limit is 134217728");
+        assertThat(atSource.ask("INFO commandstats")).doesNotContain("cmdstat_dump");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"proto-max-bulk-len", "client-query-buffer-limit"})
+    void aDumpThatIsTooLargeEndsTheCopy(String limit) throws IOException {
+        assumeKnown("ARSET");
+        run(atSource, "CONFIG SET rdbcompression no");
+        run(atTarget, "CONFIG SET " + limit + " 1mb");
+        times(3_000, "ARSET k # " + "x".repeat(1_000));
+        assertThat(failure(copier.copy()))
+                .hasMessageContainingAll("\"k\"", "may be too large", limit, ":" + target.port())
+                .matches(stop -> !stop.isDoubt());
+    }
+
+    private void bigStreamIfKnown(String name) throws IOException {
+        assumeKnown(name);
+        times(2_500, "XADD s #-1 f #");
+        run(atSource, "XGROUP CREATE s g 0; XREADGROUP GROUP g anna COUNT 5 STREAMS s >");
+    }
+
+    private void assumeKnown(String name) throws IOException {
+        assumeFalse(atSource.ask(name).startsWith("-ERR unknown command"), "this server lacks " + name);
+    }
+
+    private void copyTheRest() {
+        copier.compare().join();
+        copier.catchUp().join();
+        copier.copyBig().join();
+        assertThat(copier.finish().join()).isTrue();
     }
 }

@@ -5,6 +5,7 @@ import static dev.clockwise.mover.copy.Words.word;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
@@ -202,5 +203,29 @@ class CopierTest extends TwoServers {
         assertThat(Target.commands(List.of(reading), new ClockGap(-60_002, -60_000).ahead())
                         .get(0))
                 .isDeepEqualTo(command("SET", "k", "v", "PXAT", 40_000));
+    }
+
+    @Test
+    void errorsTellWhichServerOfANodeIsMeant() throws IOException {
+        Node next = from.withAddress(to.address());
+        MovingKeys moving = MovingKeys.of(Topology.of(from), Topology.of(next));
+        Copier replacing = new Copier(nodes, moving, List.of(from), List.of(next), Throttle.DEFAULT);
+        String oldServer = "node \"s\" (127.0.0.1:" + source.port() + ")";
+        String newServer = "node \"s\" (127.0.0.1:" + target.port() + ")";
+        run(atSource, "SADD k 1");
+        replacing.copy().join();
+        run(atTarget, "DEL k");
+        assertThat(failure(replacing.compare())).hasMessageContainingAll("from " + oldServer, "at " + newServer);
+        assertThat(failure(new Server(nodes.line(next), new Halt()).ask("RESTORE")))
+                .hasMessageContaining("RESTORE failed at " + newServer);
+        assertThat(failure(nodes.line(next).ask("RESTORE"))).hasMessageContaining("RESTORE failed at " + newServer);
+    }
+
+    @Test
+    void theLatestExpiryIsNotLost() throws IOException {
+        run(atSource, "SET k v PXAT " + Long.MAX_VALUE);
+        copier.copy().join();
+        copier.compare().join();
+        assertThat(number(atTarget, "PTTL k")).isGreaterThan(1L << 60);
     }
 }
