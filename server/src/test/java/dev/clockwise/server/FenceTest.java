@@ -133,8 +133,10 @@ class FenceTest {
             setFence(direct, 3);
         }
         direct.ask(command.replace("KEY", Fence.KEY));
+        Warnings.take();
         assertThat(setOnce(source())).isEqualTo(OK);
         assertThat(fence()).isEqualTo(3);
+        assertThat(Warnings.take()).anyMatch(line -> line.contains("is false"));
     }
 
     @Test
@@ -200,8 +202,10 @@ class FenceTest {
                 local facts = ARGV[1]:gsub('RUN', redis.call('INFO', 'server'):match('run_id:(%w+)'))
                 return redis.call('SET', 'clockwise:fence', facts .. ' ' .. redis.sha1hex(facts):sub(1, 8))""";
         try (Router router = checking(new SteeredSource(at(3)))) {
+            Warnings.take();
             router.send("EVAL", forge, "1", "k", facts).join();
             await().until(() -> direct.ask("GET " + Fence.KEY).contains("\n3 "));
+            assertThat(Warnings.take()).anyMatch(line -> line.contains("is false"));
             assertThat(setOnce(new SteeredSource(at(3)).away())).isEqualTo(OK);
         }
     }

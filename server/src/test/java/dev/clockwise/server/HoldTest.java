@@ -52,6 +52,15 @@ class HoldTest extends OnTwoServers {
         fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
     }
 
+    /** The mover sends the operator to this line. */
+    @Test
+    void theLogTellsWhyAJoiningNodeCannotBeReached() throws Exception {
+        Warnings.take();
+        fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', 1))));
+        eventually(() -> assertThat(Warnings.take())
+                .anyMatch(line -> line.contains("joining node \"b\"") && line.contains("refused")));
+    }
+
     private void hold() throws Exception {
         fleet.serve(fleet.revision().thenHolding(Instant.MAX));
         awaitNames();

@@ -92,7 +92,7 @@ final class MoveText {
                     .limit(LISTED)
                     .forEach(big -> table.row(
                             big.name(),
-                            big.type(),
+                            big.type() + (big.whole() ? ", copied whole" : ""),
                             big.elements() == 0 ? "-" : Wording.count(big.elements()),
                             Wording.bytes(big.bytes()),
                             time(big.copyTime())));

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,6 +27,9 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
 
     /** A key with more bytes is big. */
     public static final int BYTES = 256 * 1024;
+
+    /** The DUMP of a larger key may take longer than a line waits for a reply. */
+    private static final int MOST_WHOLE_BYTES = 128 << 20;
 
     private static final long NANOS_PER_ELEMENT = 3_000;
 
@@ -59,6 +63,14 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
     public Duration copyTime() {
         return Copied.estimate(1, bytes)
                 .plusNanos(elements * NANOS_PER_ELEMENT + (whole ? bytes * NANOS_PER_WHOLE_BYTE : 0));
+    }
+
+    /** Why it cannot be copied at all. */
+    public Optional<String> refusal() {
+        return whole && bytes > MOST_WHOLE_BYTES
+                ? Optional.of("the key \"" + name() + "\" has " + bytes + " bytes, and this " + type
+                        + " can only be copied whole; the limit is " + MOST_WHOLE_BYTES + ": split or delete it")
+                : Optional.empty();
     }
 
     /** Its name for people: one short line. */

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The groups of a stream can change without being named. So their digest is read before and after the DUMP.
  */
 final class OnePiece extends Pieces {
-    /** The DUMP of a larger key may take longer than a line waits for a reply. */
-    private static final int MOST_BYTES = 128 << 20;
-
     private final long bytes;
     private final @Nullable Pieces before;
     private final @Nullable Pieces after;
@@ -33,10 +30,9 @@ final class OnePiece extends Pieces {
     }
 
     static void requireFits(BigKey size) {
-        if (size.whole() && size.bytes() > MOST_BYTES) {
-            throw new Stop("the key \"" + size.name() + "\" has " + size.bytes() + " bytes, and this " + size.type()
-                    + " can only be copied whole; the limit is " + MOST_BYTES + ": split or delete it");
-        }
+        size.refusal().ifPresent(why -> {
+            throw new Stop(why);
+        });
     }
 
     @Override

@@ -6,11 +6,13 @@ import static dev.clockwise.mover.preflight.Finding.Level.WARNING;
 
 import dev.clockwise.Node;
 import dev.clockwise.mover.audit.Routers;
+import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,9 @@ final class Checks {
         if (findings.isEmpty()) { // else the rest may only be the effects of a wrong address
             routers(all);
             all.forEach(this::strangers);
+            findings.addAll(wholeKeys(givers.stream()
+                    .flatMap(giver -> giver.keys().big().stream())
+                    .toList()));
             for (Survey taker : takers) {
                 versions(taker);
                 memory(taker);
@@ -175,6 +180,22 @@ final class Checks {
                     server + " has clients that bypass the routers, " + listed(server.strangers())
                             + ": stop them, or they lose the keys that move");
         }
+    }
+
+    /** Such a copy stops all clients of two servers, and not only the writers of the key. */
+    static List<Finding> wholeKeys(List<BigKey> big) {
+        return big.stream()
+                .filter(BigKey::whole)
+                .max(Comparator.comparing(BigKey::bytes))
+                .map(largest -> largest.refusal()
+                        .map(why -> new Finding(REFUSED, "whole-keys", why))
+                        .orElseGet(() -> new Finding(
+                                WARNING,
+                                "whole-keys",
+                                "some big keys can only be copied whole, and all clients of both servers wait for that: about "
+                                        + Wording.count(largest.copyTime().toMillis()) + " ms for " + largest.name())))
+                .stream()
+                .toList();
     }
 
     private void versions(Survey taker) {

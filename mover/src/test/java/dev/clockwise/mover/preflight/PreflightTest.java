@@ -110,6 +110,16 @@ class PreflightTest {
         assertThat(preflight.bigKeys()).extracting(BigKey::name).containsExactly("big");
     }
 
+    @ParameterizedTest
+    @CsvSource({"hash, 200, ''", "array, 10, WARNING", "array, 200, REFUSED"})
+    void aKeyThatIsCopiedWholeIsAFinding(String type, long mebibytes, String level) {
+        BigKey big = new BigKey("k".getBytes(StandardCharsets.UTF_8), type, 0, mebibytes << 20);
+        assertThat(Checks.wholeKeys(List.of(big)).stream()
+                        .map(finding -> finding.level().name())
+                        .collect(Collectors.joining()))
+                .isEqualTo(level);
+    }
+
     @Test
     void serversThatCannotTakePartAreRefused() throws Exception {
         RedisServer from = server();

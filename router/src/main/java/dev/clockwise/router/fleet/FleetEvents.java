@@ -12,6 +12,9 @@ public interface FleetEvents {
     /** A topology was refused, and the other stays. */
     default void onRefusal(Revision refused, Revision kept, String why) {}
 
+    /** A node that a move brings cannot be reached. Each reason is told once for each version. */
+    default void onUnreachableJoiner(Node node, String why) {}
+
     /** A node serves otherwise from now on, for this reason. */
     default void onNode(Node node, NodeState before, NodeState now, String why) {}
 }

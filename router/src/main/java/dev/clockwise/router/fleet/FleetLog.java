@@ -74,6 +74,11 @@ public final class FleetLog implements FleetEvents {
     }
 
     @Override
+    public void onUnreachableJoiner(Node node, String why) {
+        LOG.warn("joining node {} at {} cannot be reached: {}", node.quotedId(), NodeAddress.of(node), why);
+    }
+
+    @Override
     public void onNode(Node node, NodeState before, NodeState now, String why) {
         switch (now) {
             case UP -> LOG.info("node {} at {} is up: {}", node.quotedId(), NodeAddress.of(node), why);

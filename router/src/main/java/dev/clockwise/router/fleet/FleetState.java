@@ -22,6 +22,7 @@ final class FleetState {
     private final FleetOptions options;
     private final Consumer<Node> returning;
     private final Map<String, NodeHealth> healths = new HashMap<>();
+    private final Map<String, String> toldOfJoiners = new HashMap<>();
     private volatile RoutingTable table;
 
     /**
@@ -63,6 +64,7 @@ final class FleetState {
         if (next.version() <= table.version()) {
             return;
         }
+        toldOfJoiners.clear();
         healths.keySet().removeIf(id -> now.node(id).isEmpty());
         for (Node node : now.nodes()) {
             if (!Endpoint.of(node).isIn(before)) {
@@ -103,7 +105,6 @@ final class FleetState {
 
     /** Changes the health of a node, if that is still a member at this address. */
     synchronized void tell(Node node, Consumer<NodeHealth> news) {
-
         NodeHealth health = healths.get(node.id());
         if (health != null && Endpoint.of(node).isIn(table.topology())) {
             news.accept(health);
@@ -139,8 +140,16 @@ final class FleetState {
             @Override
             public void refused(Node node, String why) {
                 tell(node, first ? health -> health.failed(why) : health -> health.broke(why));
+                tellOfJoiner(node, why);
             }
         };
+    }
+
+    private synchronized void tellOfJoiner(Node node, String why) {
+        boolean joins = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
+        if (joins && !why.equals(toldOfJoiners.put(node.id(), why))) {
+            options.events().forEach(events -> events.onUnreachableJoiner(node, why));
+        }
     }
 
     /** How each node serves, in the order of their ids. */
