@@ -64,6 +64,15 @@ class MoveCommandTest {
         }
     }
 
+    private static void fence(RedisServer server, long version) throws IOException {
+        String runId = ask(server, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+        try (Talk talk = server.connect()) {
+            talk.send("SET", Fence.KEY, Fence.text(version, runId));
+            talk.read();
+            talk.ask("PING");
+        }
+    }
+
     private String[] words(String line) {
         return Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("-t", file.toString()))
                 .toArray(String[]::new);
@@ -85,6 +94,7 @@ class MoveCommandTest {
         assertThat(run(0, "plan " + replace).text()).contains("use clockwise move");
         assertThat(answering("yes").text())
                 .contains("All keys of a move", "To copy: 100 keys", "Moved 100 keys")
+                .containsPattern("Their commands were held for [0-9.]+ m?s")
                 .doesNotContain("no key moves");
         assertThat(file.resolveSibling("t.yaml.version-1")).content().startsWith("# mine");
         assertThat(ask(first, "KEYS k*")).startsWith("*0");
@@ -100,6 +110,20 @@ class MoveCommandTest {
         assertThat(run(0, "topology history").text()).contains("state: holding", "the move has switched");
         run(0, "plan --zone a=east --apply");
         assertThat(run(2, "move --reverse --yes").err()).contains("has changed since the last move");
+    }
+
+    @Test
+    void aWeightIsAMoveToo() throws IOException {
+        run(0, "move --yes --add b --address b=redis://127.0.0.1:" + second.port());
+        run(0, "move --yes --weight a=0");
+        assertThat(ask(second, "KEYS k*")).startsWith("*100\r");
+        assertThat(ask(first, "KEYS k*")).startsWith("*0");
+    }
+
+    @Test
+    void aBigKeyIsNamedWithItsWait() throws IOException {
+        ask(first, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 big");
+        assertThat(run(1, "move " + replace).text()).containsPattern("HELD ABOUT\nbig +hash +2,100 .* [0-9]+ ms\n");
     }
 
     @Test
@@ -134,11 +158,7 @@ class MoveCommandTest {
                         .toCompletableFuture()
                         .get();
             }
-            String runId = ask(first, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
-            try (Talk talk = first.connect()) {
-                talk.send("SET", Fence.KEY, Fence.text(holding.version(), runId));
-                talk.read();
-            }
+            fence(first, holding.version());
         }
         second.close();
         assertThat(run(1, "move --cancel --force").err())
@@ -172,6 +192,7 @@ class MoveCommandTest {
                     .toCompletableFuture()
                     .get();
         }
+        fence(second, 2);
         ask(second, "SET k1 copy");
         assertThat(run(0, "topology show").text()).contains("move --cancel");
         assertThat(run(0, "plan --add b").err()).contains("a move is under way");

@@ -97,6 +97,13 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
+    /** Whether a move was under way at the version of this fence. That shows that a mover has been at the server. */
+    public static boolean isFenceOfAMove(TopologySource source, long fence) {
+        return fence >= 0
+                && source.history(fence, fence).stream()
+                        .anyMatch(entry -> entry.revision().next().isPresent());
+    }
+
     /** Host and port of a node; its id if it has no such address. */
     public static String place(Node node) {
         try {

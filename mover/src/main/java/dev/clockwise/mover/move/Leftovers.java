@@ -69,12 +69,17 @@ final class Leftovers {
 
     /** Removes the originals of a move that has switched just now. Without known keys, the takers save first. */
     static void removeOriginals(Job job, Revision hold, KnownKeys known) {
-        new Leftovers(job, hold, true).removeAll(known);
+        new Leftovers(job, hold, true).remove(known, fence -> true, Trust.in(hold.topology()));
     }
 
-    /** Removes the copies of a move that was cancelled just now. */
+    /**
+     * Removes the copies of a move that was cancelled just now. If another mover has made them, the server's fence must show
+     * that. Else this may be a document that no router follows, and the "copies" are the routers' keys.
+     */
     static void removeCopies(Job job, Revision last) {
-        new Leftovers(job, last, false).removeAll(KnownKeys.NONE);
+        LongPredicate copiedTo = fence -> job.tally().hasTouchedServers() || Nodes.isFenceOfAMove(job.source(), fence);
+        new Leftovers(job, last, false)
+                .remove(KnownKeys.NONE, copiedTo, Trust.in(last.next().orElseThrow()));
     }
 
     /** Finishes the removal after the last move, if the topology has not changed since. */
@@ -101,10 +106,6 @@ final class Leftovers {
         }
         long first = version;
         return fence -> fence >= first && fence <= last.version();
-    }
-
-    private void removeAll(KnownKeys known) {
-        remove(known, fence -> true, Trust.in(leaving.before().topology()));
     }
 
     private void remove(KnownKeys known, LongPredicate unfinished, Trust trust) {

@@ -165,7 +165,14 @@ final class Move {
     private void secureCopy() {
         waits.meanwhile(servers::keepAlive);
         waits.pause(AFTER_SWITCH);
-        waits.each(servers.takers(), line -> line.ask("PING"));
+        try {
+            waits.each(servers.takers(), line -> line.ask("PING"));
+        } catch (Stop e) {
+            if (!waits.isStopped()) {
+                tally.keepOriginals();
+            }
+            throw e;
+        }
         tellOfBigKeys();
         if (hasBigKeys) {
             new Durability(job).ensure(servers.givers(), servers.takers());

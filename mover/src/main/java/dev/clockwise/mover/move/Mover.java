@@ -145,9 +145,6 @@ public final class Mover implements AutoCloseable {
                 break;
             } catch (RuntimeException e) {
                 if (document.isSwitchConfirmed()) {
-                    if (!waits.isStopped()) { // only the new owners are asked after the switch
-                        job.tally().keepOriginals();
-                    }
                     return end(job, End.MOVED, leftBecause(job, e));
                 }
                 if (problem == null || problem.isDoubt()) {
@@ -180,7 +177,7 @@ public final class Mover implements AutoCloseable {
             return null;
         }
         if (!job.tally().hasTouchedServers() && !tookOver) {
-            // Nothing was copied. If this document is not the routers', the "copies" would be their keys.
+            // Nothing was copied, whatever the fences say.
             makePlain(job, found);
             return null;
         }

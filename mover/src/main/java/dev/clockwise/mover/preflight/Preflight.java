@@ -86,7 +86,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         givers,
                         takers,
                         node -> wasOurs(node, source, present),
-                        () -> whyOnlyCopies(source, present, taking, options))
+                        () -> whyOnlyCopies(source, present, sides.takers(), options))
                 .run());
         return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
     }
@@ -149,18 +149,31 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
 
     /** Keys in the way are harmless only if a move has left them, and their owners have lost nothing since. */
     private static Optional<String> whyOnlyCopies(
-            TopologySource source, Revision present, Set<String> taking, UnaryOperator<NodeOptions> options) {
+            TopologySource source, Revision present, List<Node> takers, UnaryOperator<NodeOptions> options) {
         String rollback = ": to serve them again, use topology rollback";
         if (changedWithoutMove(source)) {
             return Optional.of("the last change was no move" + rollback);
         }
-        if (source.history().stream().allMatch(entry -> entry.revision().next().isEmpty())) {
+        Optional<Revision> hold = lastHold(source);
+        if (hold.isEmpty() && !wasCopiedTo(takers, source, present, options)) {
             return Optional.of("no move has left them: check that the routers follow " + source.name()
                     + ", and the order of BEFORE and AFTER");
         }
-        return lastHold(source)
-                .flatMap(last -> lossSince(last, present, taking, options))
-                .map(loss -> loss + rollback);
+        Set<String> taking = takers.stream().map(MovingKeys::server).collect(Collectors.toSet());
+        return hold.flatMap(last -> lossSince(last, present, taking, options)).map(loss -> loss + rollback);
+    }
+
+    /** A mover raises the fence of a server before it copies keys there. */
+    private static boolean wasCopiedTo(
+            List<Node> takers, TopologySource source, Revision present, UnaryOperator<NodeOptions> options) {
+        try (Nodes nodes = Nodes.open(takers, present.version(), options)) {
+            return takers.stream()
+                    .map(node -> nodes.line(node)
+                            .fence()
+                            .exceptionally(silent -> -1L)
+                            .join())
+                    .anyMatch(fence -> Nodes.isFenceOfAMove(source, fence));
+        }
     }
 
     /** The hold before the last switch. Cancelled moves may lie behind it. */

@@ -29,11 +29,14 @@ import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -471,6 +474,54 @@ class MoverTest {
         assertThat(ask(a, "EXISTS " + Fence.KEY)).isEqualTo(":0\r\n");
         publish(two, "what the routers serve");
         assertServes(two);
+    }
+
+    /** The same slip, but the mover was killed while it waited for the routers. */
+    @Test
+    void aMoveThatTouchedNoServerHasLeftNoCopies() {
+        publish(three, "a draft");
+        die(Step.CLEAN, two);
+        assertThat(run(source, Mover::cancel).removed()).isZero();
+        publish(two, "what the routers serve");
+        assertServes(two);
+    }
+
+    @Test
+    void aMoveThatTouchedNoServerExplainsNoKeys(@TempDir Path folder) throws IOException {
+        source.close();
+        source = TopologySource.open(
+                Files.writeString(folder.resolve("draft.yaml"), TopologyDocument.write(three, DocumentFormat.YAML)));
+        faults.put(Step.CLEAN, Mover::stop);
+        assertEnds(End.CANCELLED, move(two));
+        assertThat(findingsOfMoveTo(two)).contains("only copies");
+    }
+
+    @Test
+    void aRouterThatComesDuringTheCopyMustReachThemToo() throws IOException {
+        patience = Duration.ofMillis(10);
+        try (Talk router = named(0, "not-yet")) {
+            faults.put(
+                    Step.COMPARE,
+                    mover -> rename(
+                            router,
+                            "walled/0123abcd,version:" + source.current().version()));
+            Outcome outcome = move(three);
+            assertThat(outcome.notes()).anyMatch(note -> note.contains("no connection to " + Nodes.place(c)));
+            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            rename(router, "gone");
+        }
+        assertServes(two);
+    }
+
+    @Test
+    void anOldServerThatIsLostInTheSwitchIsNoReasonToKeepOriginals() {
+        String big = unusedKey(a, c);
+        ask(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        faults.put(Step.SWITCH, mover -> ask(a, "CLIENT KILL TYPE normal"));
+        Outcome outcome = move(three);
+        assertThat(outcome.end()).isEqualTo(End.MOVED);
+        assertThat(outcome.problem()).contains("node \"a\"");
+        assertThat(outcome.originalsKept()).isFalse();
     }
 
     @Test

@@ -70,10 +70,22 @@ final class StandInWrites {
         this.clock = clock;
         this.barredUntil = clock.nanoTime();
         this.life = life;
+        synchronized (ALL) {
+            ALL.add(this);
+        }
     }
 
     /** A key is about to be written at a stand-in. */
-    synchronized void wrote(Node standIn, byte[] key) {
+    void wrote(Node standIn, byte[] key) {
+        remember(standIn, key, true);
+    }
+
+    /** A key is handed over from another record. Both count it for a moment, so the heap is not checked. */
+    void owes(Node standIn, byte[] key) {
+        remember(standIn, key, false);
+    }
+
+    private synchronized void remember(Node standIn, byte[] key, boolean isNew) {
         forgotten = false;
         Set<ByteBuffer> there = keys.computeIfAbsent(standIn.id(), any -> new HashSet<>());
         if (!overflown && there.add(ByteBuffer.wrap(key))) {
@@ -81,7 +93,7 @@ final class StandInWrites {
             bytes += key.length;
             long before = heap;
             heap = bytes + (long) count * OVERHEAD;
-            if (count > MOST_KEYS || bytes > MOST_BYTES || (heap / STEP > before / STEP && isHeapFull())) {
+            if (count > MOST_KEYS || bytes > MOST_BYTES || (isNew && heap / STEP > before / STEP && isHeapFull())) {
                 LOG.warn(
                         "too many keys were written at stand-ins to remember them: node {} will be flushed before it"
                                 + " serves again (see docs/limits.md)",
@@ -93,9 +105,8 @@ final class StandInWrites {
         }
     }
 
-    private boolean isHeapFull() {
+    private static boolean isHeapFull() {
         synchronized (ALL) {
-            ALL.add(this);
             return ALL.stream().mapToLong(each -> each.heap).sum() > MOST_OF_HEAP;
         }
     }
@@ -110,7 +121,7 @@ final class StandInWrites {
     /** What was written at a stand-in by this or another: one of the two, which then knows of both. */
     StandInWrites plus(StandInWrites other, Node standIn) {
         StandInWrites all = isOverflown() ? this : other;
-        (all == this ? other : this).writtenAt(standIn).forEach(key -> all.wrote(standIn, key));
+        (all == this ? other : this).writtenAt(standIn).forEach(key -> all.owes(standIn, key));
         return all;
     }
 

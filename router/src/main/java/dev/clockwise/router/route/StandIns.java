@@ -102,7 +102,7 @@ public final class StandIns implements KeyPolicy, Readmission {
                 return returning(next);
             }
             if (!table.isOut(next)) {
-                return new Route.To(next, use == Use.READ ? null : standIn -> wrote(table, owner, standIn, key));
+                return new Route.To(next, use == Use.READ ? null : standIn -> wrote(owner, standIn, key));
             }
         }
         return refused(owner, "is down, and so is every other: nothing was sent");
@@ -117,10 +117,7 @@ public final class StandIns implements KeyPolicy, Readmission {
     }
 
     /** Remembers a key that was written at a stand-in, and shortens its life there. */
-    private void wrote(RoutingTable table, Node owner, NodeConnection standIn, byte[] key) {
-        if (!written.containsKey(owner.id())) {
-            discardThoseThatLeft(table);
-        }
+    private void wrote(Node owner, NodeConnection standIn, byte[] key) {
         written.computeIfAbsent(owner.id(), any -> new StandInWrites(owner, life, clock))
                 .wrote(standIn.node(), key);
         byte[] millis = Ask.bytes(Long.toString(life.toMillis()));
@@ -163,6 +160,7 @@ public final class StandIns implements KeyPolicy, Readmission {
             MovingKeys moved = MovingKeys.of(before.placement(), now.placement());
             written.values().forEach(writes -> writes.forgetMoved(loop, moved));
         }
+        discardThoseThatLeft(now);
     }
 
     @Override
@@ -251,7 +249,7 @@ public final class StandIns implements KeyPolicy, Readmission {
             if (now.isOut(at)) {
                 for (byte[] key : writes.writtenAt(at)) {
                     debts.computeIfAbsent(at.id(), any -> new StandInWrites(at, life, clock))
-                            .wrote(at, key);
+                            .owes(at, key);
                 }
             } else if (writes.hasWritten(at) && !done.contains(at)) {
                 back.add(writes.forget(first, at));
