@@ -13,7 +13,7 @@ import java.util.List;
  * <p>The preference list of a cell goes on in the order of ids. Lookup O(log nodes), 8 bytes a node. Immutable and safe
  * for any thread.
  */
-public final class ResidueRuns implements Residues {
+final class ResidueRuns implements Residues {
 
     private final Space space;
     private final ActiveNodes members;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the last of its nodes, which is O(table) where one of them owns few residues or none. 2 bytes a residue, 3 where
  * there are more than 65,536 nodes. Immutable and safe for any thread.
  */
-public final class ResidueTable implements Residues {
+final class ResidueTable implements Residues {
 
     /** The most nodes that the low halves of their numbers tell apart. */
     private static final int MAX_LOW = 1 << Character.SIZE;

@@ -22,12 +22,12 @@ import java.util.Map;
  *
  * <p>O(slots log nodes) where there is one copy, else O(slots × nodes). Immutable and safe for any thread.
  */
-public final class SlotPlanner implements Planner {
+final class SlotPlanner implements Planner {
 
     private final SlotTableRule rule;
 
     /** The planner for tables of this rule. */
-    public SlotPlanner(SlotTableRule rule) {
+    SlotPlanner(SlotTableRule rule) {
         this.rule = rule;
     }
 

@@ -1,7 +1,7 @@
 package dev.clockwise.dialect.hash;
 
 /** MurmurHash2 (Austin Appleby, 2008) of 32 bits, and its MurmurHash64A. Stateless; allocates nothing. */
-public final class Murmur2 {
+final class Murmur2 {
 
     private static final int FACTOR_32 = 0x5bd1e995;
     private static final long FACTOR_64 = 0xc6a4a7935bd1e995L;
