@@ -27,7 +27,6 @@ import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
-import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
@@ -527,13 +526,13 @@ class MoverTest {
     @Test
     void aRouterMustReachTheNewOwners() throws IOException {
         patience = Duration.ofMillis(10);
-        try (Talk router = named(0, "walled/0123abcd,version:0")) {
-            Subscription following =
-                    source.watch(revision -> rename(router, "walled/0123abcd,version:" + revision.version()));
+        try (Talk router =
+                named(0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
             Outcome outcome = move(three);
-            following.close();
             assertThat(outcome.end()).isEqualTo(End.FAILED);
-            assertThat(outcome.problem()).contains("walled/0123abcd", "no connection to " + Nodes.place(c));
+            assertThat(outcome.notes())
+                    .anyMatch(note -> note.contains("walled/0123abcd has no connection to " + Nodes.place(c)));
+            assertThat(ask(c, "EXISTS " + Fence.KEY)).as("c is untouched").isEqualTo(":0\r\n");
             rename(router, "gone");
         }
         assertServes(two);
@@ -541,9 +540,7 @@ class MoverTest {
 
     private static void rename(Talk talk, String name) {
         try {
-            synchronized (talk) {
-                talk.ask("CLIENT SETNAME " + name);
-            }
+            talk.ask("CLIENT SETNAME " + name);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
