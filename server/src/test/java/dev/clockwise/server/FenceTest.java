@@ -136,7 +136,7 @@ class FenceTest {
         Warnings.take();
         assertThat(setOnce(source())).isEqualTo(OK);
         assertThat(fence()).isEqualTo(3);
-        assertThat(Warnings.take()).anyMatch(line -> line.contains("is false"));
+        Warnings.await("is false");
     }
 
     @Test
@@ -197,16 +197,54 @@ class FenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"4 RUN", "999 other", "0003 RUN", "9999999999999999999 RUN", "99999999999999999999 RUN"})
-    void aForgedFenceWithRightCheckDigitsIsCorrected(String facts) {
+    void aForgedFenceWithRightCheckDigitsIsCorrected(String facts) throws IOException {
         String forge = """
                 local facts = ARGV[1]:gsub('RUN', redis.call('INFO', 'server'):match('run_id:(%w+)'))
                 return redis.call('SET', 'clockwise:fence', facts .. ' ' .. redis.sha1hex(facts):sub(1, 8))""";
-        try (Router router = checking(new SteeredSource(at(3)))) {
-            Warnings.take();
-            router.send("EVAL", forge, "1", "k", facts).join();
-            await().until(() -> direct.ask("GET " + Fence.KEY).contains("\n3 "));
-            assertThat(Warnings.take()).anyMatch(line -> line.contains("is false"));
-            assertThat(setOnce(new SteeredSource(at(3)).away())).isEqualTo(OK);
+        // A router that still writes its first fence would replace the forged one in passing, without a warning.
+        setFence(direct, 3);
+        for (boolean file : new boolean[] {false, true}) {
+            try (TopologySource source = file ? source() : new SteeredSource(at(3));
+                    Router router = checking(source)) {
+                Warnings.take();
+                router.send("EVAL", forge, "1", "k", facts).join();
+                Warnings.await("is false");
+                await().until(() -> fence() == 3);
+                assertThat(setOnce(new SteeredSource(at(3)).away())).isEqualTo(OK);
+            }
+        }
+    }
+
+    /** The router follows a late copy of the file. A mover has raised the fence, and is about to kill its connection. */
+    @Test
+    void aFenceAboveAFileHoldsWhileAMoverIsThere() throws Exception {
+        try (StoreSource source = source();
+                Router router = checking(source)) {
+            assertThat(set(router)).isEqualTo(OK);
+            try (Talk mover = node.connect()) {
+                mover.ask("CLIENT SETNAME clockwise:mover:7/0123abcd,version:8");
+                setFence(mover, 9);
+                long before = OnTwoServers.count(direct, "cmdstat_getrange");
+                await().until(() -> OnTwoServers.count(direct, "cmdstat_getrange") > before + 3);
+                assertThat(fence()).isEqualTo(9);
+            }
+            // The mover has died before its kills, so no key has moved.
+            await().until(() -> fence() == 3);
+        }
+    }
+
+    @Test
+    void aFenceThatAMoverRaisesDuringItsCorrectionStays() throws Exception {
+        SteeredSource source = new SteeredSource(at(3)).local();
+        try (Router router = checking(source)) {
+            assertThat(set(router)).isEqualTo(OK);
+            CompletableFuture<Revision> first = askedAbout(5, source);
+            int reads = source.reads.get();
+            source.nextAnswer(); // the next correction gets no answer
+            setFence(direct, 7);
+            first.complete(at(3));
+            await().until(() -> source.reads.get() > reads);
+            assertThat(fence()).isEqualTo(7);
         }
     }
 

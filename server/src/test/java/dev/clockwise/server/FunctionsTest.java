@@ -7,8 +7,6 @@ import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,14 +31,6 @@ class FunctionsTest extends OnTwoServers {
         eventually(() -> assertThat(server.ask("FCALL " + function + " 0")).isEqualTo(":" + result + "\r\n"));
     }
 
-    private static void awaitWarning(String... parts) {
-        List<String> told = new ArrayList<>();
-        eventually(() -> {
-            told.addAll(Warnings.take());
-            assertThat(told).anySatisfy(line -> assertThat(line).contains(parts));
-        });
-    }
-
     private void awaitConnections() {
         fleet.listener()
                 .fleet()
@@ -57,7 +47,7 @@ class FunctionsTest extends OnTwoServers {
         load(client, "price", 2);
         load(second, "price", 1);
         apply(Change.NODE_JOINS);
-        awaitWarning("library 'price'", "\"a\"", "\"b\"", "FUNCTION LOAD REPLACE");
+        Warnings.await("library 'price'", "\"a\"", "\"b\"", "FUNCTION LOAD REPLACE");
         awaitResult(first, "price", 2);
         load(client, "price", 2);
         awaitResult(second, "price", 2);
@@ -76,7 +66,7 @@ class FunctionsTest extends OnTwoServers {
         fleet.change(fleet.topology().plus(TestFleet.node('c', joining.port())));
         awaitResult(third, "tax", 3);
         assertThat(third.ask("FCALL price 0")).startsWith("-ERR Function not found");
-        awaitWarning("library 'price'", "\"c\"");
+        Warnings.await("library 'price'", "\"c\"");
     }
 
     @Test

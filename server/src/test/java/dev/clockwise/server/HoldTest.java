@@ -57,8 +57,7 @@ class HoldTest extends OnTwoServers {
     void theLogTellsWhyAJoiningNodeCannotBeReached() throws Exception {
         Warnings.take();
         fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', 1))));
-        eventually(() -> assertThat(Warnings.take())
-                .anyMatch(line -> line.contains("joining node \"b\"") && line.contains("refused")));
+        Warnings.await("joining node \"b\"", "refused");
     }
 
     private void hold() throws Exception {

@@ -128,6 +128,34 @@ class SmallMemoryTest {
         }
     }
 
+    /** Each is smaller than an ordinary request, and more keep coming while the others are served. */
+    @ParameterizedTest(name = "half-sent requests of {0} KB")
+    @ValueSource(ints = {20, 60, 100})
+    void thousandsOfSmallHalfSentRequests(int kilobytes) throws IOException {
+        byte[] whole = set("half", kilobytes * 1000);
+        byte[] begin = Arrays.copyOf(whole, whole.length - 2);
+        for (int i = 0; i < 110_000 / kilobytes; i++) {
+            client().send(begin);
+        }
+        byte[] ordinary = set("other", 150_000);
+        for (int round = 0; round < 25; round++) {
+            List<Talk> others = new ArrayList<>();
+            while (others.size() < 10) {
+                Talk other = client();
+                others.add(other);
+                other.send(Arrays.copyOf(ordinary, ordinary.length - 2));
+                client().send(begin);
+            }
+            for (Talk other : others) {
+                other.send("\r\nGET other\r\n".getBytes(ISO_8859_1));
+            }
+            for (Talk other : others) {
+                assertThat(read(other)).isEqualTo(OK);
+                assertThat(read(other)).startsWith("$150000\r\n");
+            }
+        }
+    }
+
     /** The router remembers what it writes at stand-ins. Here these keys have 300 MB. */
     @Test
     void keysOfManyNodesThatAreDown() throws Exception {

@@ -17,6 +17,7 @@ final class SteeredSource implements TopologySource {
 
     private final TopologyFeed feed;
     private volatile CompletableFuture<Revision> answer;
+    private boolean remote = true;
 
     SteeredSource(Revision first) {
         feed = new TopologyFeed(name(), first);
@@ -28,6 +29,12 @@ final class SteeredSource implements TopologySource {
         CompletableFuture<Revision> next = new CompletableFuture<>();
         answer = next;
         return next;
+    }
+
+    /** Routers take it for a file. */
+    SteeredSource local() {
+        remote = false;
+        return this;
     }
 
     SteeredSource away() {
@@ -55,7 +62,7 @@ final class SteeredSource implements TopologySource {
 
     @Override
     public boolean isRemote() {
-        return true;
+        return remote;
     }
 
     @Override

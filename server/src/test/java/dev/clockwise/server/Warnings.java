@@ -1,8 +1,13 @@
 package dev.clockwise.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.event.EventRecordingLogger;
@@ -22,6 +27,15 @@ public final class Warnings extends NOP_FallbackServiceProvider {
         List<String> taken = List.copyOf(LAST);
         LAST.clear();
         return taken;
+    }
+
+    /** Waits for a warning with all these parts. It takes the warnings up to then. */
+    static void await(String... parts) {
+        List<String> told = new ArrayList<>();
+        Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            told.addAll(take());
+            assertThat(told).anySatisfy(line -> assertThat(line).contains(parts));
+        });
     }
 
     private static synchronized void add(String warning) {

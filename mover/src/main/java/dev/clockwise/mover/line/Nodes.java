@@ -10,6 +10,7 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.node.Role;
 import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.topology.FixedTopologySource;
@@ -35,7 +36,7 @@ public final class Nodes implements AutoCloseable {
     public static final String FENCE = Fence.KEY;
 
     /** How the names of connections begin that belong to no router. */
-    public static final String MOVER = "clockwise:mover:";
+    public static final String MOVER = Role.MOVER_NAME;
 
     private final EventLoop loop;
     private final BiFunction<Node, RedisProtocol, NodeConnection> connector;

@@ -90,7 +90,7 @@ final class Entrance implements Greeting {
     }
 
     void keepFence() {
-        if (hasRemoteStore() && keeping.isDone()) {
+        if (keeping.isDone()) {
             keeping = connection.protocol().keepFence(this);
         }
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One bound over all bytes that clients make the router hold. Each holder has an {@link Account}. When one grows and the
- * sum is above the bound, the largest are evicted, but none within its fair share. Safe for any thread.
+ * sum is above the bound, those that have stood longest are evicted, but none within its fair share. Safe for any thread.
  */
 public final class Memory {
     /** The memory of this process. All threads and clusters share it. */
@@ -36,6 +36,9 @@ public final class Memory {
     /** The part of the total that cannot be evicted. */
     private final AtomicLong fixed = new AtomicLong();
 
+    /** Counts up, so that accounts can be put in order of time. */
+    private final AtomicLong turns = new AtomicLong();
+
     private final Set<Account> holders = ConcurrentHashMap.newKeySet();
 
     /** Accounts that their own threads have yet to evict. */
@@ -60,10 +63,10 @@ public final class Memory {
 
     /**
      * An account of at most so many bytes is never evicted. What cannot be evicted takes one {@link #share} at most. So
-     * above the bound, some account has more than its part of the rest.
+     * above the bound, some account has more than its part of the rest. Less than half of the average is always fair.
      */
     private long fairShare() {
-        return (bound - share) / Math.max(1, holders.size());
+        return Math.max(bound - share, (bound - fixed.get()) / 2) / Math.max(1, holders.size());
     }
 
     /** A client that can wait does so when it holds so many bytes. */
@@ -114,25 +117,26 @@ public final class Memory {
 
     private synchronized void makeRoom(Account growing) {
         while (total.get() - chosen.stream().mapToLong(account -> account.bytes).sum() > bound) {
-            Account largest = growing;
+            Account victim = growing;
             long fair = fairShare();
             // Smaller holders make room for a usual request, but not for a large one.
-            long most = Math.max(fair, growing.evict != null && growing.bytes > backlog() ? growing.bytes : 0);
+            long spared = Math.max(fair, growing.evict != null && growing.bytes > backlog() ? growing.bytes : 0);
+            long oldest = Long.MAX_VALUE;
             for (Account other : holders) {
-                if (other.bytes > most && other != growing && !chosen.contains(other)) {
-                    largest = other;
-                    most = other.bytes;
+                if (other.since < oldest && other.bytes > spared && other != growing && !chosen.contains(other)) {
+                    victim = other;
+                    oldest = other.since;
                 }
             }
-            largest.sparedUpTo = Math.max(fair, largest.bytes / 2);
-            if (largest.evict == null || !chosen.add(largest)) {
+            victim.sparedUpTo = Math.max(fair, victim.bytes / 2);
+            if (victim.evict == null || !chosen.add(victim)) {
                 return;
             }
             try {
-                largest.loop.execute(this::evict);
+                victim.loop.execute(this::evict);
             } catch (RejectedExecutionException ended) {
-                largest.hold(0);
-                chosen.remove(largest);
+                victim.hold(0);
+                chosen.remove(victim);
             }
         }
     }
@@ -143,6 +147,9 @@ public final class Memory {
         private final @Nullable Runnable evict;
         private volatile long bytes;
         private volatile long sparedUpTo;
+
+        /** The turn at which it began to hold, or last let go of something. */
+        private volatile long since;
 
         private Account(EventExecutor loop, @Nullable Runnable evict) {
             this.loop = loop;
@@ -155,6 +162,9 @@ public final class Memory {
             long after = now & -STEP;
             if (after == before) {
                 return;
+            }
+            if (evict != null && after > 0 && (before == 0 || after < before)) {
+                since = turns.incrementAndGet();
             }
             bytes = after;
             if (evict == null) {

@@ -57,6 +57,12 @@ public final class Fence {
             end
             return found == ARGV[2] and set(ARGV[1]) or found""";
 
+    /** Takes the expected value and the new one. Returns the key's value after the call. */
+    private static final String REPLACE = """
+            local found = redis.call('GETRANGE', KEYS[1], 0, 99)
+            if found ~= ARGV[1] then return found end
+            redis.pcall('PERSIST', KEYS[1]) redis.call('SET', KEYS[1], ARGV[2]) return ARGV[2]""";
+
     private static final int MOST_CLAIMS = 3;
 
     private Fence() {}
@@ -126,6 +132,11 @@ public final class Fence {
     /** The command that reads it. A forged value may be huge, so only its beginning is read. */
     public static String[] reading() {
         return new String[] {"GETRANGE", KEY, "0", "99"};
+    }
+
+    /** The command that writes another value, if the fence is still as expected. */
+    static String[] replacing(String expected, String value) {
+        return new String[] {"EVAL", REPLACE, "1", KEY, expected, value};
     }
 
     /** The text of a reply; empty if it has none. */

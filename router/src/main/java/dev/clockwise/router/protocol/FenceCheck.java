@@ -40,9 +40,20 @@ final class FenceCheck {
     /** Writes the fence again if it was flushed, evicted or forged, over a connection that serves. */
     static CompletableFuture<?> keep(Greeting greeting) {
         return read(greeting)
-                .thenCompose(check -> check.isOfThisRun() && check.fence <= greeting.version()
+                .thenCompose(check -> check.isInOrder()
                         ? CompletableFuture.completedFuture(check.fence)
                         : greeting.storedVersion().thenCompose(check::correct));
+    }
+
+    private boolean isInOrder() {
+        return fence <= greeting.version() && !needsWriting();
+    }
+
+    /** A router on a file needs no fence for itself. A claim is finished too: the connection that has set it may be gone. */
+    private boolean needsWriting() {
+        return greeting.hasRemoteStore()
+                ? fence == Fence.NONE || !(hidesRun() || isOfThisRun())
+                : fence == Fence.NONE && !found.isEmpty();
     }
 
     /**
@@ -50,13 +61,39 @@ final class FenceCheck {
      * older connections before it switches. So no keys have moved if this connection can still empty the fence.
      */
     private CompletableFuture<Long> correct(long stored) {
-        if (fence <= Math.max(stored, greeting.version())) {
-            return isOfThisRun() ? CompletableFuture.completedFuture(stored) : write(stored);
+        long newest = Math.max(stored, greeting.version());
+        if (fence <= newest) {
+            return write(stored);
+        }
+        if (!greeting.hasRemoteStore()) {
+            return lowerTo(newest);
         }
         // It is emptied, not lowered: a mover may have raised it since. Writing a lost fence asks the store again.
-        return ask(greeting, new String[] {"SET", Fence.KEY, ""}).thenCompose(emptied -> {
+        return ask(greeting, Fence.replacing(found, "")).thenCompose(after -> {
+            if (!Fence.textOf(after).isEmpty()) {
+                return CompletableFuture.completedFuture(stored);
+            }
             warnForged();
             return new FenceCheck(greeting, "").write(stored);
+        });
+    }
+
+    /**
+     * A file may be a late copy, so its version proves nothing. But a mover stays connected from its fence to its kills. One
+     * that comes after the list must change the fence for its hold.
+     */
+    private CompletableFuture<Long> lowerTo(long version) {
+        return ask(greeting, new String[] {"CLIENT", "LIST", "TYPE", "normal"}).thenCompose(clients -> {
+            if (Fence.textOf(clients).contains(" name=" + Role.MOVER_NAME)) {
+                return CompletableFuture.completedFuture(fence);
+            }
+            String lower = Fence.text(version, greeting.runId());
+            return ask(greeting, Fence.replacing(found, lower)).thenApply(after -> {
+                if (Fence.textOf(after).equals(lower)) {
+                    warnForged();
+                }
+                return version;
+            });
         });
     }
 
@@ -126,11 +163,7 @@ final class FenceCheck {
 
     /** A router writes the fence for the time when its store is away, or to correct it. Gives {@code stored}, and never fails. */
     private CompletableFuture<Long> write(long stored) {
-        // A claim is finished too: the connection that has set it may be gone.
-        boolean needed = greeting.hasRemoteStore()
-                ? fence == Fence.NONE || !hidesRun()
-                : fence == Fence.NONE && !found.isEmpty();
-        if (!needed || greeting.role() != Role.ROUTER) {
+        if (!needsWriting() || greeting.role() != Role.ROUTER) {
             return CompletableFuture.completedFuture(stored);
         }
         if (isForged()) {

@@ -65,6 +65,24 @@ class MemoryTest {
     }
 
     @Test
+    void smallHoldersThatStandStillGoBeforeALargerRequestThatPasses() {
+        fill(1535, 64 << 10);
+        client("early0").hold(60 << 10); // this one makes progress
+        client("first").hold(128 << 10);
+        client("second").hold(128 << 10);
+        assertThat(evicted()).containsExactlyInAnyOrder("early1", "early2", "early3");
+    }
+
+    @Test
+    void anOldHolderFarBelowTheAverageStays() {
+        for (int i = 0; i < 200; i++) {
+            client("subscriber" + i).hold(148 << 10);
+        }
+        fill(70, MIB);
+        assertThat(evicted()).containsExactlyInAnyOrder("early0", "early1", "early2");
+    }
+
+    @Test
     void aClientThatIsBackWithinItsFairShareIsSpared() {
         node().hold(72 * MIB);
         client("reader").hold(10 * MIB);
