@@ -25,13 +25,15 @@ class BorrowedConnectionsTest extends OnTwoServers {
     }
 
     @Test
-    void clientsThatTakeTurnsNeedFewConnections() throws Exception {
-        for (int i = 0; i < 50; i++) {
-            Talk client = client();
+    void moreIdleClientsThanTheNodeAdmitsAreAllServed() throws Exception {
+        assertThat(first.ask("CONFIG SET maxclients 200")).isEqualTo(OK);
+        for (int i = 0; i < 250; i++) {
+            Talk client = client(); // stays open and idle until the test ends
             assertThat(inTransaction(client, "RPUSH list element")).isEqualTo("*1\r\n:1\r\n");
             assertThat(client.ask("BLPOP list 0")).contains("element");
         }
-        assertThat(count(first, "total_connections_received")).isLessThan(25);
+        assertThat(count(first, "rejected_connections")).isZero();
+        assertThat(count(first, "total_connections_received")).isLessThan(125); // they are used again
     }
 
     @Test
