@@ -64,8 +64,13 @@ public final class Nameplates implements AutoCloseable {
 
     /** Begins to show them. Each second, plates are replaced whose connections broke. Call it once. */
     public void start() {
+        start(Duration.ofSeconds(1));
+    }
+
+    /** The same with seconds of another length, so that a test need not wait. */
+    void start(Duration second) {
         router.watch((next, placement) -> coming(next), this::changed);
-        timer = router.loop().scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
+        timer = router.loop().scheduleWithFixedDelay(this::tick, 0, second.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private CompletableFuture<?> coming(Revision next) {

@@ -50,6 +50,30 @@ class DisagreementsTest {
     }
 
     @Test
+    @Tag("long")
+    void anotherEpochThatLastsIsToldByBothRouters() throws Exception {
+        try (RedisServer server = RedisServer.start()) {
+            Topology topology = Topology.of(Node.of("a").withAddress("127.0.0.1:" + server.port()));
+            try (Router late = Router.connect(
+                            new FixedTopologySource(topology.withEpoch(4)), FleetOptions.of(NodeOptions.of("late")));
+                    Router ahead = Router.connect(
+                            new FixedTopologySource(topology.withEpoch(5)), FleetOptions.of(NodeOptions.of("ahead")));
+                    Nameplates first = new Nameplates(late.fleet(), Duration.ZERO, log::add);
+                    Nameplates second = new Nameplates(ahead.fleet(), Duration.ZERO, log::add)) {
+                first.start(Duration.ofMillis(10));
+                second.start(Duration.ofMillis(10));
+                await().atMost(Duration.ofSeconds(60)).until(() -> log.size() >= 2);
+                assertThat(log)
+                        .satisfiesExactlyInAnyOrder(
+                                line -> assertThat(line)
+                                        .contains("router late", "served version 4 for", "serves version 5"),
+                                line -> assertThat(line)
+                                        .contains("router ahead", "served version 5 for", "serves version 4"));
+            }
+        }
+    }
+
+    @Test
     void anotherEpochIsToldOnceAndOnlyIfItLasts() {
         Disagreements disagreements = new Disagreements("self", log::add);
         List<Nameplate> plates = List.of(
