@@ -240,7 +240,9 @@ class BadInputTest {
                 folder.resolve("t.yaml"), "clockwise: 1\nepoch: 9223372036854775807\nnodes: [{ id: a }]\n");
         assertThat(CommandRun.of("plan", "-t", file.toString(), "--add", "b").err())
                 .isEqualTo("clockwise plan: the topology is at the last epoch, 9223372036854775807, and cannot change:"
-                        + " stop all routers, and lower it in " + file + "\n");
+                        + " stop all routers, set a lower epoch and version in " + file
+                        + ", send DEL clockwise:fence to each server,"
+                        + " delete the routers' local copies of a store, and start them again\n");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.clockwise.topology;
 import dev.clockwise.topology.TopologySource.Listener;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -123,7 +124,7 @@ public final class TopologyFeed implements AutoCloseable {
             problem = "a change must raise the " + field + " (was " + found.version() + " with another content)";
         }
         String remedy = current.version() == Long.MAX_VALUE
-                ? "no higher " + field + " exists, so stop all routers, set a lower " + field + ", and start them again"
+                ? "no higher " + field + " exists, so " + Wording.startLower(field)
                 : (onlyEpochs ? "set it to " : "write version: ") + (current.version() + 1) + " or more";
         return new DocumentException(name, problem + ": " + remedy); // what stays in use is told of all problems
     }

@@ -25,6 +25,7 @@ import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,8 +157,8 @@ public final class MoveCommand implements Callable<Integer> {
     private static void requireVersionsLeft(Revision present) {
         long highest = Math.max(present.version(), present.topology().epoch());
         if (highest > Long.MAX_VALUE - MOST_VERSIONS) {
-            throw new Fault("too few versions are left after " + highest
-                    + ": stop all routers, and set a lower epoch and version; nothing was changed");
+            throw new Fault("too few versions are left after " + highest + ": "
+                    + Wording.startLower("epoch and version") + "; nothing was changed");
         }
     }
 

@@ -11,6 +11,7 @@ import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.planner.Planner;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -60,8 +61,8 @@ public final class ChangeOptions {
     public NamedTopology of(NamedTopology before, @Nullable PlacementRule rule, Terminal terminal) {
         Topology topology = before.topology();
         if (topology.epoch() == Long.MAX_VALUE) {
-            throw new Fault("the topology is at the last epoch, " + topology.epoch()
-                    + ", and cannot change: stop all routers, and lower it in " + before.name());
+            throw new Fault("the topology is at the last epoch, " + topology.epoch() + ", and cannot change: "
+                    + Wording.startLower("epoch and version in " + before.name()));
         }
         Topology placed = rule == null || rule.equals(topology.rule()) ? topology : placedBy(rule, topology);
         Topology changed = changed(placed);

@@ -1,6 +1,7 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.Topology;
+import dev.clockwise.topology.text.Wording;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -134,8 +135,8 @@ public record Revision(
 
     private long nextVersion() {
         if (version == Long.MAX_VALUE) {
-            throw new IllegalStateException("a topology at the last version, " + version
-                    + ", cannot change: stop all routers and set a lower version; the topology is unchanged");
+            throw new IllegalStateException("a topology at the last version, " + version + ", cannot change: "
+                    + Wording.startLower("version") + "; the topology is unchanged");
         }
         return version + 1;
     }

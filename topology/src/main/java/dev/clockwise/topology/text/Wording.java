@@ -199,4 +199,11 @@ public final class Wording {
                 ? text
                 : text.substring(0, text.offsetByCodePoints(0, width - 1)) + "…";
     }
+
+    /** How to go on after the last epoch or version. A fence or a local copy would keep the old number alive. */
+    public static String startLower(String what) {
+        return "stop all routers, set a lower " + what
+                + ", send DEL clockwise:fence to each server, delete the routers' local copies of a store,"
+                + " and start them again";
+    }
 }

@@ -205,7 +205,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void afterTheLastEpochTheAdviceCanBeFollowed() throws IOException {
+    void afterTheLastEpochNoHigherOneIsAdvised() throws IOException {
         replace(document(Long.MAX_VALUE));
         lookOften();
         replace(document(8));
