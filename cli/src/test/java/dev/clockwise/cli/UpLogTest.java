@@ -1,0 +1,248 @@
+package dev.clockwise.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.testkit.EtcdEnsemble;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.store.Store;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The log of a real {@code up} in front of real servers: what it tells, and that it stops nobody. */
+@Tag("long")
+@Timeout(180)
+class UpLogTest {
+
+    private final Deque<AutoCloseable> held = new ArrayDeque<>();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    /** Where the topology is; null for a file. */
+    private @Nullable Store store;
+
+    private record Up(Process process, int port) {}
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : held) {
+            each.close();
+        }
+    }
+
+    @Test
+    void clientsAreServedWhileThePipeOfTheLogIsFull() throws Exception {
+        RedisServer first = server("first");
+        RedisServer second = server("second");
+        assertThat(start(new ProcessBuilder("mkfifo", log().toString())).waitFor())
+                .isZero();
+        InputStream pipe = new FileInputStream(
+                hold(new RandomAccessFile(log().toFile(), "rw")).getFD()); // "r" would wait for a writer
+        write(1, node("a", first));
+        Up up = up();
+        awaitServedBy(up, "first");
+
+        // One write of more than any pipe holds. It takes all the room, and waits for more.
+        Process filler = start(new ProcessBuilder("dd", "if=/dev/zero", "of=" + log(), "bs=4194304", "count=1"));
+        eventually(() -> assertThat(pipe.available()).isGreaterThanOrEqualTo(4096));
+        int full = pipe.available();
+
+        // The only event loop logs that a node is lost. Then a new topology is logged.
+        first.close();
+        eventually(() -> assertThat(ask(up, "GET where")).startsWith("-").contains("is down"));
+        write(2, node("a", second));
+        awaitServedBy(up, "second");
+
+        assertThat(filler.isAlive()).isTrue();
+        assertThat(pipe.available()).as("no byte has fitted in since").isEqualTo(full);
+        filler.destroyForcibly().waitFor();
+        StringBuilder late = new StringBuilder();
+        eventually(() -> {
+            byte[] bytes = new byte[pipe.available()];
+            late.append(new String(bytes, 0, pipe.read(bytes), UTF_8).replace("\0", ""));
+            assertThat(late).contains("is down", "topology of version 2 holds");
+        });
+    }
+
+    @Test
+    void noNodeAndTwoIdsWithOneAddressAreTold() throws Exception {
+        RedisServer first = server("first");
+        write(1, node("a", first) + ", " + node("b", server("second")));
+        Up up = up();
+
+        write(2, "");
+        awaitWarning("the new topology has no node with a weight above 0");
+        assertThat(log()).content(UTF_8).doesNotContain("one address");
+        eventually(() -> assertThat(ask(up, "GET where")).startsWith("-"));
+
+        String address = "localhost:" + first.port();
+        write(
+                3,
+                "{ id: a, address: \"redis://:secret@LocalHost:" + first.port() + "\" }, { id: b, address: \"" + address
+                        + "\" }");
+        awaitWarning("one address, " + address);
+        assertThat(log()).content(UTF_8).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theAdviceAfterTheLastEpochWorks(boolean inEtcd) throws Exception {
+        if (inEtcd) {
+            store = hold(Stores.open(hold(EtcdEnsemble.start(1)).name("/site")));
+        }
+        RedisServer first = server("first");
+        RedisServer second = server("second");
+        fence(first, Long.MAX_VALUE - 1);
+        fence(second, Long.MAX_VALUE - 1);
+        write(Long.MAX_VALUE, node("a", first));
+        Up stuck = up();
+        awaitServedBy(stuck, "first");
+        String rest = ", send DEL " + Fence.KEY
+                + " to each server, delete the routers' local copies of a store, and start them again";
+        assertThat(replace(second).err()).contains("stop all routers, set a lower epoch", rest);
+        write(1, node("a", second));
+        awaitWarning("no higher epoch exists, so stop all routers, set a lower epoch" + rest);
+
+        stuck.process().destroy();
+        stuck.process().waitFor(); // the lower epoch is set already
+        for (RedisServer server : List.of(first, second)) {
+            try (Talk direct = server.connect()) {
+                assertThat(direct.ask("DEL " + Fence.KEY)).isEqualTo(":1\r\n");
+            }
+        }
+        if (inEtcd) {
+            Files.move(folder.resolve("copies"), folder.resolve("deleted"));
+        }
+        Up again = up();
+
+        awaitServedBy(again, "second");
+        CommandRun change = replace(first);
+        assertThat(change.code()).as(change.err()).isZero();
+        awaitServedBy(again, "first");
+    }
+
+    /** Leaves at a server what a move of that version leaves. */
+    private static void fence(RedisServer server, long version) throws IOException {
+        try (Talk direct = server.connect()) {
+            String run = direct.ask("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+            direct.send("SET", Fence.KEY, Fence.text(version, run));
+            assertThat(direct.read()).asString(UTF_8).isEqualTo("+OK\r\n");
+        }
+    }
+
+    private CommandRun replace(RedisServer server) {
+        return CommandRun.of(
+                "plan", "-t", topology(), "--address", "a=127.0.0.1:" + server.port(), "--apply", "--force");
+    }
+
+    /** A server that answers {@code GET where} with its name. */
+    private RedisServer server(String name) throws IOException, InterruptedException {
+        RedisServer server = hold(RedisServer.start());
+        try (Talk direct = server.connect()) {
+            assertThat(direct.ask("SET where " + name)).isEqualTo("+OK\r\n");
+        }
+        return server;
+    }
+
+    private static String node(String id, RedisServer server) {
+        return "{ id: " + id + ", address: \"127.0.0.1:" + server.port() + "\" }";
+    }
+
+    private void write(long epoch, String nodes) throws IOException {
+        byte[] document = ("clockwise: 1\nepoch: " + epoch + "\nnodes: [" + nodes + "]\n").getBytes(UTF_8);
+        if (store == null) {
+            Path next = Files.write(folder.resolve("next.yaml"), document);
+            Files.move(next, Path.of(topology()), StandardCopyOption.ATOMIC_MOVE);
+        } else {
+            assertThat(store.replace(store.read().orElse(null), document, Map.of(), Set.of()))
+                    .isTrue();
+        }
+    }
+
+    private String topology() {
+        return store == null ? folder.resolve("topology.yaml").toString() : store.name();
+    }
+
+    private Path log() {
+        return folder.resolve("log");
+    }
+
+    private Up up() throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Clockwise.class.getName(),
+                        "up",
+                        "--port=0",
+                        "--admin-port=off",
+                        "--threads=1",
+                        "-t",
+                        topology())
+                .redirectError(log().toFile());
+        builder.environment().put("CLOCKWISE_STATE", folder.resolve("copies").toString());
+        Process process = start(builder);
+        String line = process.inputReader(UTF_8)
+                .lines()
+                .filter(each -> each.startsWith("serving"))
+                .findFirst()
+                .orElseThrow();
+        return new Up(process, Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1")));
+    }
+
+    private Process start(ProcessBuilder builder) throws IOException {
+        Process process = builder.start();
+        held.push(() -> process.destroyForcibly().waitFor());
+        return process;
+    }
+
+    private <T extends AutoCloseable> T hold(T each) {
+        held.push(each);
+        return each;
+    }
+
+    private static String ask(Up up, String command) throws IOException {
+        try (Talk client = new Talk(up.port())) {
+            return client.ask(command);
+        }
+    }
+
+    private static void awaitServedBy(Up up, String server) {
+        eventually(() -> assertThat(ask(up, "GET where")).endsWith("\r\n" + server + "\r\n"));
+    }
+
+    private void awaitWarning(String text) {
+        eventually(() -> assertThat(Files.readAllLines(log(), UTF_8))
+                .anyMatch(line -> line.contains("WARN") && line.contains(text)));
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        await().pollInSameThread().atMost(Duration.ofSeconds(60)).untilAsserted(assertion);
+    }
+}
