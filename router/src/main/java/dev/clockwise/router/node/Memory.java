@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One bound over all bytes that clients make the router hold. Each holder has an {@link Account}. When one grows and the
- * sum is above the bound, those that have stood longest are evicted, but none within its fair share. Safe for any thread.
+ * sum is above the bound, others are evicted by their rank, but none within its fair share. Safe for any thread.
  */
 public final class Memory {
     /** The memory of this process. All threads and clusters share it. */
@@ -121,11 +121,11 @@ public final class Memory {
             long fair = fairShare();
             // Smaller holders make room for a usual request, but not for a large one.
             long spared = Math.max(fair, growing.evict != null && growing.bytes > backlog() ? growing.bytes : 0);
-            long oldest = Long.MAX_VALUE;
+            long first = Long.MAX_VALUE;
             for (Account other : holders) {
-                if (other.since < oldest && other.bytes > spared && other != growing && !chosen.contains(other)) {
+                if (other.bytes > spared && other.rank() < first && other != growing && !chosen.contains(other)) {
                     victim = other;
-                    oldest = other.since;
+                    first = other.rank();
                 }
             }
             victim.sparedUpTo = Math.max(fair, victim.bytes / 2);
@@ -154,6 +154,11 @@ public final class Memory {
         private Account(EventExecutor loop, @Nullable Runnable evict) {
             this.loop = loop;
             this.evict = evict;
+        }
+
+        /** The lowest goes first: large holders by their size, then the others by how long they have stood. */
+        private long rank() {
+            return bytes > backlog() ? -bytes : since;
         }
 
         /** It holds so many bytes now. */

@@ -74,6 +74,14 @@ class MemoryTest {
     }
 
     @Test
+    void aLargeHolderGoesBeforeOlderSmallOnes() {
+        fill(20, 3 * MIB);
+        client("greedy").hold(35 * MIB);
+        client("usual").hold(2 * MIB);
+        assertThat(evicted()).containsExactly("greedy");
+    }
+
+    @Test
     void anOldHolderFarBelowTheAverageStays() {
         for (int i = 0; i < 200; i++) {
             client("subscriber" + i).hold(148 << 10);
