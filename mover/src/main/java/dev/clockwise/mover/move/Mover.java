@@ -226,7 +226,7 @@ public final class Mover implements AutoCloseable {
 
     private static String leftBecause(Job job, RuntimeException problem) {
         return (job.tally().keepsOriginals()
-                        ? "the originals are kept, because they may be the only copies: "
+                        ? "the remaining originals are kept, because they may be the only copies: "
                         : "keys may be left at servers that do not own them: ")
                 + asStop(problem).getMessage();
     }

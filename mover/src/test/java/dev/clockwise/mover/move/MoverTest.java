@@ -315,7 +315,7 @@ class MoverTest {
             Outcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
             assertThat(outcome.end()).isEqualTo(End.MOVED);
             assertThat(outcome.removed()).isZero();
-            assertThat(outcome.problem()).contains("node \"c\"", "the originals are kept");
+            assertThat(outcome.problem()).contains("node \"c\"", "the remaining originals are kept");
             assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
             assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
         }
