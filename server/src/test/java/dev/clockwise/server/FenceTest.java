@@ -240,7 +240,7 @@ class FenceTest {
             assertThat(set(router)).isEqualTo(OK);
             CompletableFuture<Revision> first = askedAbout(5, source);
             int reads = source.reads.get();
-            source.nextAnswer(); // the next correction gets no answer
+            CompletableFuture<Revision> unused = source.nextAnswer(); // the next correction gets no answer
             setFence(direct, 7);
             first.complete(at(3));
             await().until(() -> source.reads.get() > reads);
