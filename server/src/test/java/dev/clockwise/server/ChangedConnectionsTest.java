@@ -9,6 +9,7 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.Role;
 import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.testkit.Fault;
@@ -37,6 +38,7 @@ class ChangedConnectionsTest extends OnTwoServers {
             assertThat(client.ask("HELLO " + version)).contains("proto");
             assertThat(client.ask("SET k 1")).isEqualTo(OK);
         }
+        first.ask("CLIENT SETNAME " + Role.MOVER_NAME + 1); // else a health check may correct the fence before the kill
         FenceTest.setFence(first, 7);
         assertThat(first.ask("CLIENT KILL TYPE normal")).startsWith(":");
         for (Talk client : clients) {
