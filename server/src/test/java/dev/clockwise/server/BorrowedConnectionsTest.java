@@ -33,7 +33,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
             assertThat(client.ask("BLPOP list 0")).contains("element");
         }
         assertThat(count(first, "rejected_connections")).isZero();
-        assertThat(count(first, "total_connections_received")).isLessThan(125); // they are used again
+        assertThat(count(first, "total_connections_received")).isLessThan(25); // they are used again
     }
 
     @Test
