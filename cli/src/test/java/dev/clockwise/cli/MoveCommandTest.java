@@ -132,6 +132,16 @@ class MoveCommandTest {
     }
 
     @Test
+    void aCrowdedMachineIsToldOfIfTurnsCostTime() throws IOException {
+        String told = "so the move takes turns";
+        assertThat(run(1, "move " + replace).text()).doesNotContain(told);
+        ask(first, "EVAL for\ti=1,50000\tdo\tredis.call('SET',i,i)end 0");
+        boolean crowded = Runtime.getRuntime().availableProcessors() <= 3;
+        assertThat(run(1, "move " + replace).text().contains(told)).isEqualTo(crowded);
+        assertThat(run(1, "move --throttle 1ms " + replace).text()).doesNotContain(told);
+    }
+
+    @Test
     void theLastVersionsAreRefusedInOneLine() throws IOException {
         Files.writeString(file, document(1, first).replace("version: 1", "version: " + (Long.MAX_VALUE - 1)));
         assertThat(run(2, "move --yes " + replace).err())

@@ -8,8 +8,6 @@ import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.store.Store;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -87,9 +85,9 @@ class MoveMeasures {
         }
 
         /** To five nodes, and the next time back to four. */
-        Timing move() throws Exception {
+        Timing move(String... options) throws Exception {
             size = size == 4 ? 5 : 4;
-            return Timing.of(site, () -> site.startMove(source, size), Stage::follow);
+            return Timing.of(site, () -> site.startMove(source, size, options), Stage::follow);
         }
 
         /** The report comes at the end of the move, and tells how long it took. */
@@ -192,49 +190,54 @@ class MoveMeasures {
         head(
                 "Commands on other keys",
                 "Keys: " + MILLION
-                        + ". A client writes a key that stays every millisecond, through one router. Each move is"
-                        + " compared with the 3 s before its command. Times are in ms. Aim: p99 rises by 0.5 at most.",
-                "processors | took, s | p50 without | p50 with | p99 without | p99 with | rise of p99 | errors so far");
-        try (Stage stage = new Stage()) {
+                        + ". A client writes a key that stays every millisecond, through one router. Each whole command"
+                        + " is followed by as much time without a move. Quiet seconds are those in which the host took"
+                        + " 10 ms at most from this virtual machine. Times are in ms. Aim: p99 rises by 0.5 at most.",
+                "throttle | what is counted | seconds without | seconds with | p50 without | p50 with | p99 without"
+                        + " | p99 with | rise of p99");
+        try (Stage stage = new Stage();
+                StolenTime stolen = new StolenTime()) {
             stage.start("file", 1, MILLION);
             stage.runIn();
             Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
             warmUp();
-            compareWithCalm("shared", stage, probe);
-            if (putAhead("probe|clockwise-[0-9].*", 2) && putAhead("redis-server", 1)) {
-                compareWithCalm("client, router and servers come first", stage, probe);
+            for (String throttle : List.of("default", "1ms")) {
+                List<Probe.Span> moves = new ArrayList<>();
+                List<Probe.Span> itself = new ArrayList<>();
+                List<Probe.Span> calms = new ArrayList<>();
+                while (moves.size() < 2 * ROUNDS) {
+                    Timing move = throttle.equals("default") ? stage.move() : stage.move("--throttle", throttle);
+                    Probe.Span calm = rest(move.whole().seconds() * SCALE);
+                    moves.add(move.whole());
+                    itself.add(move.own());
+                    calms.add(calm);
+                    compareWithCalm(throttle, stage.direction(), probe, List.of(calm), List.of(move.whole()));
+                }
+                compareWithCalm(throttle, "**all**", probe, calms, moves);
+                compareWithCalm(throttle, "all but start and pre-flight", probe, calms, itself);
+                compareWithCalm(throttle, "quiet seconds", probe, stolen.quiet(calms), stolen.quiet(moves));
             }
+            assertThat(probe.errors()).isZero();
         }
     }
 
-    private static void compareWithCalm(String title, Stage stage, Probe probe) throws Exception {
-        record Turn(Probe.Span calm, Probe.Span move) {}
-        List<Turn> turns = new ArrayList<>();
-        while (turns.size() < 2 * ROUNDS) {
-            turns.add(new Turn(rest(3), stage.move().own()));
+    private static void compareWithCalm(
+            String throttle, String counted, Probe probe, List<Probe.Span> calms, List<Probe.Span> moves) {
+        if (calms.isEmpty() || moves.isEmpty()) {
+            return;
         }
-        ToDoubleFunction<Turn> without = turn -> probe.percentileMillis(turn.calm(), 99);
-        ToDoubleFunction<Turn> with = turn -> probe.percentileMillis(turn.move(), 99);
+        double without = probe.percentileMillis(calms, 99);
+        double with = probe.percentileMillis(moves, 99);
         row(
-                title,
-                median(turns, turn -> turn.move().seconds()),
-                median(turns, turn -> probe.percentileMillis(turn.calm(), 50)),
-                median(turns, turn -> probe.percentileMillis(turn.move(), 50)),
-                spread(turns, without),
-                spread(turns, with),
-                spread(turns, turn -> with.applyAsDouble(turn) - without.applyAsDouble(turn)),
-                probe.errors());
-    }
-
-    /** Lets some of our threads run before all others, as if the mover had its own machine. It needs Linux and root. */
-    private static boolean putAhead(String threads, int priority) throws IOException, InterruptedException {
-        ProcessHandle self = ProcessHandle.current();
-        String names = Stream.concat(Stream.of(self), self.descendants())
-                .map(process -> "/proc/" + process.pid() + "/task/*/comm")
-                .collect(Collectors.joining(" "));
-        String command = "grep -lxE '" + threads + "' " + names + " | cut -d/ -f5 | xargs -n 1 chrt -f -p " + priority;
-        return Files.exists(Path.of("/proc/self/task"))
-                && new ProcessBuilder("sh", "-c", command).start().waitFor() == 0;
+                throttle,
+                counted,
+                calms.stream().mapToDouble(Probe.Span::seconds).sum(),
+                moves.stream().mapToDouble(Probe.Span::seconds).sum(),
+                probe.percentileMillis(calms, 50),
+                probe.percentileMillis(moves, 50),
+                without,
+                with,
+                with - without);
     }
 
     @Test
@@ -310,9 +313,9 @@ class MoveMeasures {
         rest(3);
     }
 
-    private static Probe.Span rest(int seconds) throws InterruptedException {
+    private static Probe.Span rest(double seconds) throws InterruptedException {
         long begin = System.nanoTime();
-        Thread.sleep(1000L * seconds / SCALE);
+        Thread.sleep(Math.round(1000 * seconds / SCALE));
         return new Probe.Span(begin, System.nanoTime());
     }
 

@@ -116,8 +116,8 @@ final class Site implements AutoCloseable {
     }
 
     /** Starts {@code clockwise move} to four or five nodes. */
-    Program startMove(String source, int size) throws IOException {
-        List<String> move = Program.with(clockwise(), "move", "-t", source, "--yes", "--json");
+    Program startMove(String source, int size, String... options) throws IOException {
+        List<String> move = Program.with(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"), options);
         return start(
                 "move",
                 size == 5

@@ -54,6 +54,11 @@ final class Budget {
         }));
     }
 
+    /** The same for work that can wait. On a crowded machine it waits for its turn, and has the least size. */
+    <T> CompletableFuture<T> spendInTurn(IntFunction<CompletableFuture<T>> batch) {
+        return nodes.turns().areDue() ? nodes.turns().take(() -> batch.apply(usual / 2)) : spend(batch);
+    }
+
     private CompletableFuture<Long> ping() {
         long begun = nodes.nanoTime();
         return server.ask("PING").thenApply(pong -> nodes.nanoTime() - begun);

@@ -49,6 +49,7 @@ final class Source {
     private Sample sample = new Sample(SAMPLE);
     private CompletableFuture<Void> writing = done();
     private boolean cache;
+    private boolean catchingUp;
     private int leastMicros;
     private int lastBatch = 16;
     private long size;
@@ -130,7 +131,8 @@ final class Source {
     /** Copies the small keys that are on the list now. */
     CompletableFuture<Void> copyChanged() {
         queue.addAll(changes.named());
-        return copyQueue();
+        catchingUp = true;
+        return copyQueue().thenRun(() -> catchingUp = false);
     }
 
     /** The same, but only if the list is long. */
@@ -205,9 +207,12 @@ final class Source {
         return shared.pace().after(keys, sent);
     }
 
-    /** Sends a batch by a budget, or a larger one in a hurry. */
+    /** Sends a batch by a budget, or a larger one in a hurry. Only a first copy can wait: the rest races with clients. */
     <T> CompletableFuture<T> spend(Budget by, IntFunction<CompletableFuture<T>> batch) {
-        return leastMicros > by.size() ? batch.apply(leastMicros) : by.spend(batch);
+        if (leastMicros > by.size()) {
+            return batch.apply(leastMicros);
+        }
+        return catchingUp || shared.pace().isLifted() ? by.spend(batch) : by.spendInTurn(batch);
     }
 
     /** From now on batches have at least this size; 0 ends the hurry. */

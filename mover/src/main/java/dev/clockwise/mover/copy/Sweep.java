@@ -1,8 +1,8 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Steps.done;
 import static dev.clockwise.mover.copy.Steps.repeatWhile;
 import static dev.clockwise.mover.copy.Words.numberOf;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.mover.line.Line;
 import dev.clockwise.mover.line.Nodes;
@@ -43,7 +43,9 @@ public final class Sweep {
         Scan scan = new Scan(nodes, sweep.server, throttle);
         return nodes.inLoop(() -> repeatWhile(scan::hasMore, () -> {
                     List<byte[]> page = new ArrayList<>();
-                    return scan.next(page::add).thenCompose(read -> sweep.unlink(page.iterator()));
+                    return scan.next(page::add)
+                            .thenCompose(read -> sweep.unlink(
+                                    page.stream().filter(doomed).toList().iterator()));
                 })
                 .thenApply(over -> sweep.removed));
     }
@@ -61,22 +63,27 @@ public final class Sweep {
     }
 
     private CompletableFuture<Void> unlink(Iterator<byte[]> keys) {
-        return repeatWhile(keys::hasNext, () -> {
-            int most = pace.allow(1 + budget.size() / MICROS_PER_KEY);
-            List<byte[]> batch = new ArrayList<>();
-            while (keys.hasNext() && batch.size() < most) {
-                byte[] key = keys.next();
-                if (!Scan.isFence(key) && doomed.test(key)) {
-                    batch.add(key);
-                }
+        return repeatWhile(
+                keys::hasNext,
+                () -> budget.spendInTurn(micros -> unlink(keys, micros)).thenCompose(sent -> pace.after(sent, 0)));
+    }
+
+    /** The keys are judged now, because the batch may have waited for its turn. The result is the number that was sent. */
+    private CompletableFuture<Integer> unlink(Iterator<byte[]> keys, int micros) {
+        int most = pace.allow(1 + micros / MICROS_PER_KEY);
+        List<byte[]> batch = new ArrayList<>();
+        while (keys.hasNext() && batch.size() < most) {
+            byte[] key = keys.next();
+            if (!Scan.isFence(key) && doomed.test(key)) {
+                batch.add(key);
             }
-            return batch.isEmpty()
-                    ? done()
-                    : budget.spend(micros -> server.ask("UNLINK", batch)).thenCompose(count -> {
-                        removed += numberOf(count);
-                        progress.accept(numberOf(count));
-                        return pace.after(batch.size(), 0);
-                    });
-        });
+        }
+        return batch.isEmpty()
+                ? completedFuture(0)
+                : server.ask("UNLINK", batch).thenApply(count -> {
+                    removed += numberOf(count);
+                    progress.accept(numberOf(count));
+                    return batch.size();
+                });
     }
 }

@@ -21,4 +21,9 @@ public record Throttle(Duration delay, long keysPerSecond, long bytesPerSecond) 
                     + ", " + keysPerSecond + " and " + bytesPerSecond);
         }
     }
+
+    /** Whether clients must not even wait for a core. Who allows a millisecond gets the full speed. */
+    public boolean takesTurns() {
+        return delay.toMillis() == 0;
+    }
 }

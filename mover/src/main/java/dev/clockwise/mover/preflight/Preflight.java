@@ -8,6 +8,7 @@ import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Sides;
 import dev.clockwise.mover.line.Stop;
+import dev.clockwise.mover.line.Turns;
 import dev.clockwise.mover.line.Visit;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
@@ -40,8 +41,10 @@ import java.util.stream.Stream;
  * @param sawAll whether every key was seen; else {@code keys} is an estimate, and there may be more big keys
  * @param bigKeys the big keys that move, the slowest first
  * @param findings the heaviest first
+ * @param crowded whether the servers on this machine leave too few cores; see {@link Turns}
  */
-public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings) {
+public record Preflight(
+        long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings, boolean crowded) {
 
     /** A server that one of so many last versions names may hold leftovers of a move. */
     private static final int RECENT = 4;
@@ -76,7 +79,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
             });
         }
         if (surveys.size() < sides.all().size()) {
-            return new Preflight(0, 0, false, List.of(), List.of()).with(findings);
+            return new Preflight(0, 0, false, List.of(), List.of(), false).with(findings);
         }
         Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<Survey> givers = sides.givers().stream().map(survey).toList();
@@ -88,10 +91,11 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         node -> wasOurs(node, source, present),
                         () -> whyOnlyCopies(source, present, sides.takers(), options))
                 .run());
-        return cost(givers.stream().map(Survey::keys).toList(), sides.takers()).with(findings);
+        return cost(givers.stream().map(Survey::keys).toList(), sides).with(findings);
     }
 
-    private static Preflight cost(List<KeySample> samples, List<Node> takers) {
+    private static Preflight cost(List<KeySample> samples, Sides sides) {
+        List<Node> takers = sides.takers();
         return new Preflight(
                 samples.stream()
                         .flatMapToLong(sample -> takers.stream().mapToLong(sample::keysTo))
@@ -104,7 +108,8 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         .flatMap(sample -> sample.big().stream())
                         .sorted(Comparator.comparing(BigKey::copyTime).reversed())
                         .toList(),
-                List.of());
+                List.of(),
+                Turns.isCrowded(sides.all()));
     }
 
     /** A member of a cluster does not even let the greeting read the fence. */
@@ -238,7 +243,8 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         .sorted(Comparator.comparing(Finding::level)
                                 .thenComparing(Finding::name)
                                 .thenComparing(Finding::text))
-                        .toList());
+                        .toList(),
+                crowded);
     }
 
     /** Whether a finding has this level. */

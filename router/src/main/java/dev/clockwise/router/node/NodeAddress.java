@@ -1,6 +1,10 @@
 package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -110,6 +114,19 @@ public record NodeAddress(
         return node.address() == null
                 ? "node " + node.quotedId() + " has no address, and its id"
                 : "the address of node " + node.quotedId();
+    }
+
+    /** Whether the host is {@code localhost} or an IP address of this machine. No name is looked up. */
+    public boolean isOnThisMachine() {
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        if (address == null) {
+            return host.equals("localhost");
+        }
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException unknown) {
+            return false;
+        }
     }
 
     /** Host and port. */

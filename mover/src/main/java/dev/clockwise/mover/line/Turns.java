@@ -1,0 +1,89 @@
+package dev.clockwise.mover.line;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.NodeAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Leaves cores to the clients of a crowded machine. At full speed, the mover and each server keep a core busy, and a
+ * command waits milliseconds for one. So while clients are there, batches go one at a time, with a rest behind each.
+ *
+ * <p>Used in the event loop.
+ */
+public final class Turns {
+    private static final long REST_NANOS = 1_500_000;
+    private static final long LOOK_NANOS = 300_000_000;
+
+    /** Turns end after so many looks without clients. One can miss them: it sees only each connection's last command. */
+    private static final int LOOKS = 4;
+
+    /** A connection that has just run a command, other than those that routers send for themselves. */
+    private static final Pattern CLIENT = Pattern.compile(" name=(?!" + Nodes.MOVER + ").* idle=[01] .*"
+            + " cmd=(?!(NULL|auth|hello|ping|info|client|command|getrange|replconf)[ |])");
+
+    private final Nodes nodes;
+    private List<Line> watched = List.of();
+    private long nextLook;
+    private int looksLeft;
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+    Turns(Nodes nodes) {
+        this.nodes = nodes;
+    }
+
+    /** Whether the mover and those of the servers that are on this machine would leave no core free. */
+    public static boolean isCrowded(List<Node> servers) {
+        return isCrowded(servers, Runtime.getRuntime().availableProcessors());
+    }
+
+    static boolean isCrowded(List<Node> servers, int cores) {
+        long here = servers.stream().filter(Turns::isHere).count();
+        return here > 0 && here + 1 >= cores;
+    }
+
+    private static boolean isHere(Node server) {
+        return NodeAddress.of(server).isOnThisMachine();
+    }
+
+    /** From now on, turns are taken while clients use one of these servers on this machine. */
+    public void watch(List<Line> servers) {
+        nodes.loop().execute(() -> {
+            watched = servers.stream().filter(line -> isHere(line.node())).toList();
+            nextLook = nodes.nanoTime();
+        });
+    }
+
+    /** Whether batches should {@link #take} turns now. Asking this keeps the answer fresh. */
+    public boolean areDue() {
+        long now = nodes.nanoTime();
+        if (now - nextLook >= 0) {
+            nextLook = now + LOOK_NANOS;
+            looksLeft = Math.max(0, looksLeft - 1);
+            watched.forEach(this::look);
+        }
+        return looksLeft > 0;
+    }
+
+    private void look(Line server) {
+        // If it fails, the next batch at that server fails too.
+        CompletableFuture<?> unused = server.ask("CLIENT", "LIST").thenAccept(list -> {
+            if (showsClients(list.toString())) {
+                looksLeft = LOOKS;
+            }
+        });
+    }
+
+    static boolean showsClients(String list) {
+        return CLIENT.matcher(list).find();
+    }
+
+    /** Begins a batch when all earlier ones have ended and rested. The result is that of the batch. */
+    public <T> CompletableFuture<T> take(Supplier<CompletableFuture<T>> batch) {
+        CompletableFuture<T> result = last.thenCompose(rested -> batch.get());
+        last = result.handle((value, problem) -> true).thenCompose(over -> nodes.pause(REST_NANOS));
+        return result;
+    }
+}

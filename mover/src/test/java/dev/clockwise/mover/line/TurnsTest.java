@@ -1,0 +1,68 @@
+package dev.clockwise.mover.line;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Talk;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TurnsTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1:1 192.0.2.1:1, 2, true",
+        "127.0.0.1:1 192.0.2.1:1, 3, false",
+        "127.0.0.2:1 localhost:2 [::1]:3, 4, true",
+        "127.0.0.2:1 localhost:2 [::1]:3, 5, false",
+        "192.0.2.1:1 cache-2:1, 1, false"
+    })
+    void aMachineIsCrowdedIfTheMoverAndItsServersTakeAllCores(String addresses, int cores, boolean crowded) {
+        List<Node> servers = Stream.of(addresses.split(" ", -1)).map(Node::of).toList();
+        assertThat(Turns.isCrowded(servers, cores)).isEqualTo(crowded);
+    }
+
+    @Test
+    @Tag("every-redis")
+    void onlyCommandsOfClientsCount() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                Talk looker = server.connect();
+                Talk other = server.connect()) {
+            for (String own : List.of("PING", "GETRANGE clockwise:fence 0 99", "CLIENT SETNAME r,version:3", "INFO")) {
+                other.ask(own);
+                assertThat(Turns.showsClients(looker.ask("CLIENT LIST")))
+                        .as(own)
+                        .isFalse();
+            }
+            other.ask("GET k");
+            String list = looker.ask("CLIENT LIST").replaceAll(" idle=\\d+ ", " idle=0 ");
+            assertThat(Turns.showsClients(list)).isTrue();
+            assertThat(Turns.showsClients(list.replace(" idle=0 ", " idle=10 ")))
+                    .isFalse();
+            assertThat(Turns.showsClients(list.replace(" name=r", " name=" + Nodes.MOVER)))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void aBatchWaitsForTheOneBeforeEvenIfThatFails() {
+        try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
+            CompletableFuture<String> first = new CompletableFuture<>();
+            CompletableFuture<String> failing = nodes.inLoop(() -> nodes.turns().take(() -> first));
+            CompletableFuture<String> second = nodes.inLoop(() -> nodes.turns().take(() -> completedFuture("ran")));
+            nodes.pause(TimeUnit.MILLISECONDS.toNanos(50)).join();
+            assertThat(second).isNotDone();
+            first.completeExceptionally(new Stop("lost"));
+            assertThat(second.join()).isEqualTo("ran");
+            assertThat(failing).isCompletedExceptionally();
+        }
+    }
+}
