@@ -132,10 +132,10 @@ class MoveCommandTest {
     }
 
     @Test
-    void aCrowdedMachineIsToldOfIfTurnsCostTime() throws IOException {
-        String told = "so the move takes turns";
+    void thePlanWarnsWhenTurnsCostTime() throws IOException {
+        String told = "so the move rests often";
         assertThat(run(1, "move " + replace).text()).doesNotContain(told);
-        ask(first, "EVAL for\ti=1,50000\tdo\tredis.call('SET',i,i)end 0");
+        ask(first, "EVAL for\ti=1,100000\tdo\tredis.call('SET',i,i)end 0");
         boolean crowded = Runtime.getRuntime().availableProcessors() <= 3;
         assertThat(run(1, "move " + replace).text().contains(told)).isEqualTo(crowded);
         assertThat(run(1, "move --throttle 1ms " + replace).text()).doesNotContain(told);

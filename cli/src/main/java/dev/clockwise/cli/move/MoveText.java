@@ -29,9 +29,6 @@ final class MoveText {
     /** Busy servers and a real network make a copy up to about so many times slower. */
     private static final int SLOWER = 4;
 
-    /** A move that takes turns with clients needs about so many times as long as on idle servers. */
-    private static final int IN_TURNS = 10;
-
     private final Terminal terminal;
 
     MoveText(Terminal terminal) {
@@ -71,10 +68,10 @@ final class MoveText {
                     preflight.sawAll() ? " (counted)" : " (estimated)",
                     ", about " + Wording.bytes(preflight.bytes()) + " of memory. Expect " + range(soonest, latest)
                             + ".");
-            Duration inTurns = preflight.copyTime(Throttle.DEFAULT).multipliedBy(IN_TURNS);
-            if (preflight.crowded() && throttle.takesTurns() && inTurns.compareTo(latest.plusSeconds(2)) > 0) {
+            Duration inTurns = preflight.timeInTurns(throttle);
+            if (inTurns.compareTo(latest.plusSeconds(2)) > 0) {
                 terminal.line("With clients, expect " + range(inTurns, inTurns.multipliedBy(2))
-                        + ": the servers share this machine's few cores, so the move takes turns.");
+                        + ". The servers share this machine's few cores, so the move rests often.");
                 terminal.line("For full speed add --throttle 1ms. Then clients may wait some milliseconds.");
             }
             bigKeys(preflight);

@@ -190,16 +190,17 @@ class MoveMeasures {
         head(
                 "Commands on other keys",
                 "Keys: " + MILLION
-                        + ". A client writes a key that stays every millisecond, through one router. Each whole command"
+                        + ". A client writes a key that stays every millisecond, through one router. Another one does so with keys that move. Each whole command"
                         + " is followed by as much time without a move. Quiet seconds are those in which the host took"
                         + " 10 ms at most from this virtual machine. Times are in ms. Aim: p99 rises by 0.5 at most.",
                 "throttle | what is counted | seconds without | seconds with | p50 without | p50 with | p99 without"
-                        + " | p99 with | rise of p99");
+                        + " | p99 with | rise of p99 | p99.9 without | p99.9 with");
         try (Stage stage = new Stage();
                 StolenTime stolen = new StolenTime()) {
             stage.start("file", 1, MILLION);
             stage.runIn();
             Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
+            Probe moving = stage.probe(0, MILLION.writes(stage.site.movingKeys()), 1);
             warmUp();
             for (String throttle : List.of("default", "1ms")) {
                 List<Probe.Span> moves = new ArrayList<>();
@@ -207,6 +208,7 @@ class MoveMeasures {
                 List<Probe.Span> calms = new ArrayList<>();
                 while (moves.size() < 2 * ROUNDS) {
                     Timing move = throttle.equals("default") ? stage.move() : stage.move("--throttle", throttle);
+                    rest(1); // the servers may still tidy up
                     Probe.Span calm = rest(move.whole().seconds() * SCALE);
                     moves.add(move.whole());
                     itself.add(move.own());
@@ -217,7 +219,7 @@ class MoveMeasures {
                 compareWithCalm(throttle, "all but start and pre-flight", probe, calms, itself);
                 compareWithCalm(throttle, "quiet seconds", probe, stolen.quiet(calms), stolen.quiet(moves));
             }
-            assertThat(probe.errors()).isZero();
+            assertThat(probe.errors() + moving.errors()).isZero();
         }
     }
 
@@ -237,7 +239,9 @@ class MoveMeasures {
                 probe.percentileMillis(moves, 50),
                 without,
                 with,
-                with - without);
+                with - without,
+                probe.percentileMillis(calms, 99.9),
+                probe.percentileMillis(moves, 99.9));
     }
 
     @Test

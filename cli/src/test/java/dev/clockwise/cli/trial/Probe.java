@@ -107,13 +107,13 @@ final class Probe implements AutoCloseable {
         return waits(span).max().orElseThrow() / 1e6;
     }
 
-    double percentileMillis(List<Span> spans, int percent) {
+    double percentileMillis(List<Span> spans, double percent) {
         long[] all = spans.stream()
                 .flatMapToLong(this::waits)
                 .flatMap(wait -> LongStream.iterate(wait, left -> left > 0, left -> left - PERIOD_NANOS))
                 .sorted()
                 .toArray();
-        return all[all.length * percent / 100] / 1e6;
+        return all[(int) (all.length * percent / 100)] / 1e6;
     }
 
     double commandsASecond(Span span) {

@@ -24,6 +24,7 @@ final class Budget {
     private final Server server;
     private final long delayNanos;
     private final int usual;
+    private final int least;
     private double size;
     private double aloneNanos = Double.MAX_VALUE;
     private long batches;
@@ -33,11 +34,16 @@ final class Budget {
         this.server = server;
         this.delayNanos = throttle.delay().toNanos();
         this.usual = micros(throttle);
+        this.least = leastMicros(throttle);
         this.size = usual;
     }
 
     static int micros(Throttle throttle) {
         return (int) Math.max(RANGE, Math.min(MOST_MICROS, throttle.delay().toNanos() / 1000));
+    }
+
+    static int leastMicros(Throttle throttle) {
+        return micros(throttle) / 2;
     }
 
     /** Sends a batch of the present size. The result is that of the batch. */
@@ -56,7 +62,9 @@ final class Budget {
 
     /** The same for work that can wait. On a crowded machine it waits for its turn, and has the least size. */
     <T> CompletableFuture<T> spendInTurn(IntFunction<CompletableFuture<T>> batch) {
-        return nodes.turns().areDue() ? nodes.turns().take(() -> batch.apply(usual / 2)) : spend(batch);
+        return nodes.turns().areDueAt(server.line().node())
+                ? nodes.turns().take(() -> batch.apply(least))
+                : spend(batch);
     }
 
     private CompletableFuture<Long> ping() {
@@ -71,7 +79,7 @@ final class Budget {
 
     void tookBehindBatch(long nanos) {
         size *= nanos - aloneNanos > delayNanos ? SHRINK : GROW;
-        size = Math.max(usual / 2.0, Math.min(size, Math.min(MOST_MICROS, usual * RANGE)));
+        size = Math.max(least, Math.min(size, Math.min(MOST_MICROS, usual * RANGE)));
     }
 
     int size() {

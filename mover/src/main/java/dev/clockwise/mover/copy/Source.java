@@ -49,7 +49,6 @@ final class Source {
     private Sample sample = new Sample(SAMPLE);
     private CompletableFuture<Void> writing = done();
     private boolean cache;
-    private boolean catchingUp;
     private int leastMicros;
     private int lastBatch = 16;
     private long size;
@@ -131,8 +130,7 @@ final class Source {
     /** Copies the small keys that are on the list now. */
     CompletableFuture<Void> copyChanged() {
         queue.addAll(changes.named());
-        catchingUp = true;
-        return copyQueue().thenRun(() -> catchingUp = false);
+        return copyQueue();
     }
 
     /** The same, but only if the list is long. */
@@ -207,12 +205,12 @@ final class Source {
         return shared.pace().after(keys, sent);
     }
 
-    /** Sends a batch by a budget, or a larger one in a hurry. Only a first copy can wait: the rest races with clients. */
+    /** Sends a batch by a budget, or a larger one in a hurry. Only the first copy can wait for turns. */
     <T> CompletableFuture<T> spend(Budget by, IntFunction<CompletableFuture<T>> batch) {
         if (leastMicros > by.size()) {
             return batch.apply(leastMicros);
         }
-        return catchingUp || shared.pace().isLifted() ? by.spend(batch) : by.spendInTurn(batch);
+        return shared.pace().isLifted() ? by.spend(batch) : by.spendInTurn(batch);
     }
 
     /** From now on batches have at least this size; 0 ends the hurry. */

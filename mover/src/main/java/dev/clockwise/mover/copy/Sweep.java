@@ -35,7 +35,7 @@ public final class Sweep {
     /**
      * Scans the server and deletes the doomed keys. The result is their number.
      *
-     * @param progress hears how many keys each batch has deleted
+     * @param progress hears 0 just before each batch, and then how many keys that has deleted. It may throw to end the sweep.
      */
     public static CompletableFuture<Long> remove(
             Nodes nodes, Line line, Predicate<byte[]> doomed, Throttle throttle, LongConsumer progress) {
@@ -70,6 +70,7 @@ public final class Sweep {
 
     /** The keys are judged now, because the batch may have waited for its turn. The result is the number that was sent. */
     private CompletableFuture<Integer> unlink(Iterator<byte[]> keys, int micros) {
+        progress.accept(0);
         int most = pace.allow(1 + micros / MICROS_PER_KEY);
         List<byte[]> batch = new ArrayList<>();
         while (keys.hasNext() && batch.size() < most) {

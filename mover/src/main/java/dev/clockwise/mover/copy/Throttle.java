@@ -22,7 +22,7 @@ public record Throttle(Duration delay, long keysPerSecond, long bytesPerSecond) 
         }
     }
 
-    /** Whether clients must not even wait for a core. Who allows a millisecond gets the full speed. */
+    /** Whether a move takes turns on a crowded machine. A delay of 1 ms or more means full speed. */
     public boolean takesTurns() {
         return delay.toMillis() == 0;
     }

@@ -2,29 +2,34 @@ package dev.clockwise.mover.line;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.node.NodeAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
  * Leaves cores to the clients of a crowded machine. At full speed, the mover and each server keep a core busy, and a
- * command waits milliseconds for one. So while clients are there, batches go one at a time, with a rest behind each.
+ * command waits milliseconds for one. So while clients are there, batches go one at a time, with a rest after each.
  *
  * <p>Used in the event loop.
  */
 public final class Turns {
-    private static final long REST_NANOS = 1_500_000;
+    /** The rest after each batch. */
+    public static final long REST_NANOS = 1_500_000;
+
     private static final long LOOK_NANOS = 300_000_000;
 
-    /** Turns end after so many looks without clients. One can miss them: it sees only each connection's last command. */
+    /** Turns end after so many looks without clients. A single look can miss them. */
     private static final int LOOKS = 4;
 
-    /** A connection that has just run a command, other than those that routers send for themselves. */
-    private static final Pattern CLIENT = Pattern.compile(" name=(?!" + Nodes.MOVER + ").* idle=[01] .*"
-            + " cmd=(?!(NULL|auth|hello|ping|info|client|command|getrange|replconf)[ |])");
+    /** A connection that has just run a command on keys. GETRANGE is how a router reads the fence. */
+    private static final Pattern CLIENT = Pattern.compile(
+            " name=(?!" + Nodes.MOVER + ").* idle=[01] .* cmd=(?!(" + Visit.NO_KEYS + "|getrange|replconf)[ |])");
 
     private final Nodes nodes;
+    private final Map<Node, Boolean> here = new HashMap<>();
     private List<Line> watched = List.of();
     private long nextLook;
     private int looksLeft;
@@ -40,8 +45,8 @@ public final class Turns {
     }
 
     static boolean isCrowded(List<Node> servers, int cores) {
-        long here = servers.stream().filter(Turns::isHere).count();
-        return here > 0 && here + 1 >= cores;
+        long local = servers.stream().filter(Turns::isHere).count();
+        return local > 0 && local + 1 >= cores;
     }
 
     private static boolean isHere(Node server) {
@@ -56,8 +61,16 @@ public final class Turns {
         });
     }
 
-    /** Whether batches should {@link #take} turns now. Asking this keeps the answer fresh. */
-    public boolean areDue() {
+    /** No more turns, because clients write too much for them. */
+    public void end() {
+        watched = List.of();
+    }
+
+    /** Whether batches at a server should {@link #take} turns now. Asking this keeps the answer fresh. */
+    public boolean areDueAt(Node server) {
+        if (watched.isEmpty() || !here.computeIfAbsent(server, Turns::isHere)) {
+            return false;
+        }
         long now = nodes.nanoTime();
         if (now - nextLook >= 0) {
             nextLook = now + LOOK_NANOS;

@@ -18,6 +18,10 @@ import java.util.function.Consumer;
 
 /** A conversation with one node. Its methods wait, so no event loop may call them. They throw {@link Stop}. */
 public final class Visit implements AutoCloseable {
+    /** A pattern for the last commands of monitors, Sentinels and subscribers, as {@code CLIENT LIST} tells them. */
+    public static final String NO_KEYS = "NULL|auth|hello|ping|info|config|client|command|slowlog|latency|memory|dbsize"
+            + "|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe";
+
     /** So many keys go into one command. Other clients of the node wait for it. */
     public static final int BATCH = 250;
 

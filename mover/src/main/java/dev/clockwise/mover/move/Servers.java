@@ -101,7 +101,7 @@ final class Servers implements AutoCloseable {
      * Deletes the keys that leave these servers by a movement. All other keys stay, stray or not.
      *
      * @param under nothing is deleted once the source has a newer document
-     * @param deleted hears in the event loop of each further number of keys
+     * @param deleted hears in the event loop of each further number of keys; see {@link Sweep#remove}
      */
     void sweep(List<Line> some, MovingKeys leaving, KnownKeys known, Revision under, LongConsumer deleted) {
         job.waits().each(some, line -> {

@@ -41,10 +41,17 @@ import java.util.stream.Stream;
  * @param sawAll whether every key was seen; else {@code keys} is an estimate, and there may be more big keys
  * @param bigKeys the big keys that move, the slowest first
  * @param findings the heaviest first
+ * @param scanned so many keys the scans of a move will read
  * @param crowded whether the servers on this machine leave too few cores; see {@link Turns}
  */
 public record Preflight(
-        long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings, boolean crowded) {
+        long keys,
+        long bytes,
+        boolean sawAll,
+        List<BigKey> bigKeys,
+        List<Finding> findings,
+        long scanned,
+        boolean crowded) {
 
     /** A server that one of so many last versions names may hold leftovers of a move. */
     private static final int RECENT = 4;
@@ -79,7 +86,7 @@ public record Preflight(
             });
         }
         if (surveys.size() < sides.all().size()) {
-            return new Preflight(0, 0, false, List.of(), List.of(), false).with(findings);
+            return new Preflight(0, 0, false, List.of(), List.of(), 0, false).with(findings);
         }
         Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<Survey> givers = sides.givers().stream().map(survey).toList();
@@ -91,10 +98,11 @@ public record Preflight(
                         node -> wasOurs(node, source, present),
                         () -> whyOnlyCopies(source, present, sides.takers(), options))
                 .run());
-        return cost(givers.stream().map(Survey::keys).toList(), sides).with(findings);
+        return cost(givers, takers, sides).with(findings);
     }
 
-    private static Preflight cost(List<KeySample> samples, Sides sides) {
+    private static Preflight cost(List<Survey> giving, List<Survey> taking, Sides sides) {
+        List<KeySample> samples = giving.stream().map(Survey::keys).toList();
         List<Node> takers = sides.takers();
         return new Preflight(
                 samples.stream()
@@ -109,7 +117,12 @@ public record Preflight(
                         .sorted(Comparator.comparing(BigKey::copyTime).reversed())
                         .toList(),
                 List.of(),
+                keysAt(giving) + 2 * keysAt(taking), // a taker is cleaned, and later counted
                 Turns.isCrowded(sides.all()));
+    }
+
+    private static long keysAt(List<Survey> servers) {
+        return servers.stream().mapToLong(server -> server.number("db0")).sum();
     }
 
     /** A member of a cluster does not even let the greeting read the fence. */
@@ -244,6 +257,7 @@ public record Preflight(
                                 .thenComparing(Finding::name)
                                 .thenComparing(Finding::text))
                         .toList(),
+                scanned,
                 crowded);
     }
 
@@ -257,6 +271,13 @@ public record Preflight(
         Duration free = bigKeys.stream().map(BigKey::copyTime).reduce(Copied.estimate(keys, bytes), Duration::plus);
         return Collections.max(
                 List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
+    }
+
+    /** About so long the whole move takes if it must take turns with clients; zero if it never must. */
+    public Duration timeInTurns(Throttle throttle) {
+        return crowded && throttle.takesTurns()
+                ? Copied.estimateInTurns(scanned, keys, bytes, throttle)
+                : Duration.ZERO;
     }
 
     /** So long the deletes take at least. Only a rate of keys limits them. */

@@ -33,10 +33,7 @@ record Survey(
     private static final Pattern CLIENT =
             Pattern.compile(" addr=(\\S+) .* name=(\\S*) .* flags=(\\S+) .* cmd=([^ |]+)");
     private static final Pattern OURS = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
-
-    /** The last commands of monitors, Sentinels and subscribers. */
-    private static final Pattern NO_KEYS = Pattern.compile(
-            "NULL|auth|hello|ping|info|config|client|command|slowlog|latency|memory|dbsize|scan|time|role|acl|debug|monitor|publish|.*subscribe");
+    private static final Pattern NO_KEYS = Pattern.compile(Visit.NO_KEYS);
 
     static Survey of(Visit visit, Revision present, MovingKeys moving, boolean takes, boolean allKeys) {
         Map<String, String> fields = visit.await("INFO", visit.line().fields("default"));

@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.Node;
+import dev.clockwise.mover.line.Stop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +22,7 @@ class CopyInTurnsTest extends TwoServers {
     CopyInTurnsTest() throws IOException, InterruptedException {}
 
     private boolean turnsAreDue() {
-        return nodes.inLoop(() -> completedFuture(nodes.turns().areDue())).join();
+        return nodes.inLoop(() -> completedFuture(nodes.turns().areDueAt(from))).join();
     }
 
     private void keepTheTurn() {
@@ -76,6 +78,60 @@ class CopyInTurnsTest extends TwoServers {
         doomed.set(false);
         ownTurn.complete(null);
         assertThat(removed.join()).isZero();
+    }
+
+    @Test
+    void aDeletionThatHasWaitedCanStillBeStopped() throws IOException {
+        run(atSource, "SET k1 1");
+        keepTheTurn();
+        AtomicBoolean ownerIsLost = new AtomicBoolean();
+        CompletableFuture<Long> removed = Sweep.remove(
+                nodes, nodes.line(from), List.of(Words.word("k1")), key -> true, Throttle.DEFAULT, count -> {
+                    if (ownerIsLost.get()) {
+                        throw new Stop("the owner is lost");
+                    }
+                });
+        assertWaits(removed);
+        ownerIsLost.set(true);
+        ownTurn.complete(null);
+        assertThat(failure(removed)).hasMessage("the owner is lost");
+        assertThat(number(atSource, "EXISTS k1")).isOne();
+    }
+
+    @Test
+    void turnsEndLongBeforeTheListOfChangesIsFull() throws IOException {
+        Copier small = copier(Throttle.DEFAULT, 2_000_000);
+        small.copy().join();
+        keepTheTurn();
+        times(2_000, "SET k# #");
+        small.catchUp().join();
+        assertThat(turnsAreDue()).isFalse();
+        assertThat(small.compare().join().atTarget()).isEqualTo(2_000);
+    }
+
+    @Test
+    void readsTakeTurnsAsScansDo() throws IOException {
+        times(10, "SET k# #");
+        keepTheTurn();
+        CompletableFuture<Void> copying = copier.copy();
+        assertWaits(copying);
+        CompletableFuture<Void> afterScan = new CompletableFuture<>();
+        CompletableFuture<?> unused = nodes.inLoop(() -> nodes.turns().take(() -> afterScan));
+        ownTurn.complete(null);
+        assertWaits(copying);
+        afterScan.complete(null);
+        copying.join();
+        assertEqualServers();
+    }
+
+    @Test
+    void onlyServersOnThisMachineTakeTurns() {
+        keepTheTurn();
+        List<Node> servers = List.of(from.withWeight(2), from.withAddress("192.0.2.1:6379"));
+        assertThat(nodes.inLoop(() -> completedFuture(
+                                servers.stream().map(nodes.turns()::areDueAt).toList()))
+                        .join())
+                .containsExactly(true, false);
     }
 
     @Test

@@ -2,13 +2,16 @@ package dev.clockwise.mover.line;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.clockwise.Node;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +39,12 @@ class TurnsTest {
         try (RedisServer server = RedisServer.start();
                 Talk looker = server.connect();
                 Talk other = server.connect()) {
-            for (String own : List.of("PING", "GETRANGE clockwise:fence 0 99", "CLIENT SETNAME r,version:3", "INFO")) {
+            for (String own : List.of(
+                    "PING",
+                    "GETRANGE clockwise:fence 0 99",
+                    "CLIENT SETNAME r,version:3",
+                    "INFO",
+                    "PUBLISH sentinel x")) {
                 other.ask(own);
                 assertThat(Turns.showsClients(looker.ask("CLIENT LIST")))
                         .as(own)
@@ -53,16 +61,23 @@ class TurnsTest {
     }
 
     @Test
-    void aBatchWaitsForTheOneBeforeEvenIfThatFails() {
-        try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
-            CompletableFuture<String> first = new CompletableFuture<>();
-            CompletableFuture<String> failing = nodes.inLoop(() -> nodes.turns().take(() -> first));
-            CompletableFuture<String> second = nodes.inLoop(() -> nodes.turns().take(() -> completedFuture("ran")));
-            nodes.pause(TimeUnit.MILLISECONDS.toNanos(50)).join();
-            assertThat(second).isNotDone();
-            first.completeExceptionally(new Stop("lost"));
-            assertThat(second.join()).isEqualTo("ran");
-            assertThat(failing).isCompletedExceptionally();
-        }
+    void aBatchWaitsForTheOneBeforeAndForItsRestEvenIfItFails() {
+        EmbeddedChannel clock = new EmbeddedChannel();
+        clock.freezeTime();
+        Nodes nodes = new Nodes(clock.eventLoop(), (node, protocol) -> fail("no server is needed"), () -> {});
+        LongConsumer pass = micros -> {
+            clock.advanceTimeBy(micros, TimeUnit.MICROSECONDS);
+            clock.runPendingTasks();
+        };
+        CompletableFuture<String> first = new CompletableFuture<>();
+        CompletableFuture<String> failing = nodes.turns().take(() -> first);
+        CompletableFuture<String> second = nodes.turns().take(() -> completedFuture("ran"));
+        pass.accept(1_000_000);
+        first.completeExceptionally(new Stop("lost"));
+        assertThat(failing).isCompletedExceptionally();
+        pass.accept(1_000);
+        assertThat(second).isNotDone();
+        pass.accept(1_000);
+        assertThat(second).isCompletedWithValue("ran");
     }
 }

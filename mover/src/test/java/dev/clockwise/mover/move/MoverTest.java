@@ -188,7 +188,7 @@ class MoverTest {
                         sides)) {
             Nodes nodes = lines.nodes();
             Supplier<Boolean> due = () -> nodes.inLoop(() ->
-                            CompletableFuture.completedFuture(nodes.turns().areDue()))
+                            CompletableFuture.completedFuture(nodes.turns().areDueAt(a)))
                     .join();
             boolean expected = micros < 1_000 && Turns.isCrowded(sides.all());
             for (int looks = 0; !due.get() && (expected || looks < 20); looks++) {
