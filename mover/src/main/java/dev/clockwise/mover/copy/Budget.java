@@ -46,8 +46,11 @@ final class Budget {
         return micros(throttle) / 2;
     }
 
-    /** Sends a batch of the present size. The result is that of the batch. */
+    /** Sends a batch of the present size, or a smallest one in its turn. The result is that of the batch. */
     <T> CompletableFuture<T> spend(IntFunction<CompletableFuture<T>> batch) {
+        if (nodes.turns().areDueAt(server.line().node())) {
+            return nodes.turns().take(() -> batch.apply(least));
+        }
         batches++;
         if (batches % MEASURE_EACH != 0) {
             return batch.apply(size());
@@ -58,13 +61,6 @@ final class Budget {
             tookBehindBatch(nanos);
             return result;
         }));
-    }
-
-    /** The same for work that can wait. On a crowded machine it waits for its turn, and has the least size. */
-    <T> CompletableFuture<T> spendInTurn(IntFunction<CompletableFuture<T>> batch) {
-        return nodes.turns().areDueAt(server.line().node())
-                ? nodes.turns().take(() -> batch.apply(least))
-                : spend(batch);
     }
 
     private CompletableFuture<Long> ping() {

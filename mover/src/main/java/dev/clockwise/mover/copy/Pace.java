@@ -28,10 +28,6 @@ final class Pace {
         lifted = true;
     }
 
-    boolean isLifted() {
-        return lifted;
-    }
-
     /** So many of the wanted keys may go in one batch. */
     int allow(int keys) {
         return lifted || throttle.keysPerSecond() == 0

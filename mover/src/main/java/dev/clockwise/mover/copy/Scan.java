@@ -39,7 +39,7 @@ final class Scan {
 
     /** Reads one page. A key costs about a microsecond. */
     CompletableFuture<Void> next(Consumer<byte[]> keys) {
-        return budget.spendInTurn(micros -> server.ask("SCAN", cursor, "COUNT", micros))
+        return budget.spend(micros -> server.ask("SCAN", cursor, "COUNT", micros))
                 .thenAccept(page -> {
                     cursor = listOf(page).get(0).toString();
                     more = !cursor.equals("0");

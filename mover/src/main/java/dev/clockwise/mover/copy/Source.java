@@ -205,12 +205,9 @@ final class Source {
         return shared.pace().after(keys, sent);
     }
 
-    /** Sends a batch by a budget, or a larger one in a hurry. Only the first copy can wait for turns. */
+    /** Sends a batch by a budget, or a larger one in a hurry. */
     <T> CompletableFuture<T> spend(Budget by, IntFunction<CompletableFuture<T>> batch) {
-        if (leastMicros > by.size()) {
-            return batch.apply(leastMicros);
-        }
-        return shared.pace().isLifted() ? by.spend(batch) : by.spendInTurn(batch);
+        return leastMicros > by.size() ? batch.apply(leastMicros) : by.spend(batch);
     }
 
     /** From now on batches have at least this size; 0 ends the hurry. */

@@ -65,7 +65,7 @@ public final class Sweep {
     private CompletableFuture<Void> unlink(Iterator<byte[]> keys) {
         return repeatWhile(
                 keys::hasNext,
-                () -> budget.spendInTurn(micros -> unlink(keys, micros)).thenCompose(sent -> pace.after(sent, 0)));
+                () -> budget.spend(micros -> unlink(keys, micros)).thenCompose(sent -> pace.after(sent, 0)));
     }
 
     /** The keys are judged now, because the batch may have waited for its turn. The result is the number that was sent. */

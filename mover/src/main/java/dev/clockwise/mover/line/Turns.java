@@ -61,7 +61,7 @@ public final class Turns {
         });
     }
 
-    /** No more turns, because clients write too much for them. */
+    /** No more turns, because the rest of the work cannot wait. */
     public void end() {
         watched = List.of();
     }
