@@ -206,7 +206,7 @@ class MoveMeasures {
                 List<Probe.Span> moves = new ArrayList<>();
                 List<Probe.Span> itself = new ArrayList<>();
                 List<Probe.Span> calms = new ArrayList<>();
-                while (moves.size() < 2 * ROUNDS) {
+                while (moves.size() <= ROUNDS) {
                     Timing move = throttle.equals("default") ? stage.move() : stage.move("--throttle", throttle);
                     rest(1); // the servers may still tidy up
                     Probe.Span calm = rest(move.whole().seconds() * SCALE);

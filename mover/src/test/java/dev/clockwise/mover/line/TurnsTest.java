@@ -75,7 +75,7 @@ class TurnsTest {
         pass.accept(1_000_000);
         first.completeExceptionally(new Stop("lost"));
         assertThat(failing).isCompletedExceptionally();
-        pass.accept(1_000);
+        pass.accept(2_000);
         assertThat(second).isNotDone();
         pass.accept(1_000);
         assertThat(second).isCompletedWithValue("ran");
