@@ -46,7 +46,7 @@ final class Budget {
         return micros(throttle) / 2;
     }
 
-    /** Sends a batch of the present size, or a smallest one in its turn. The result is that of the batch. */
+    /** Sends a batch of the present size, or of the least size in its turn. The result is that of the batch. */
     <T> CompletableFuture<T> spend(IntFunction<CompletableFuture<T>> batch) {
         if (nodes.turns().areDueAt(server.line().node())) {
             return nodes.turns().take(() -> batch.apply(least));

@@ -61,7 +61,7 @@ public final class Turns {
         });
     }
 
-    /** No more turns, because the rest of the work cannot wait. */
+    /** No more turns, because the remaining work cannot wait. */
     public void end() {
         watched = List.of();
     }

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * @param sawAll whether every key was seen; else {@code keys} is an estimate, and there may be more big keys
  * @param bigKeys the big keys that move, the slowest first
  * @param findings the heaviest first
- * @param scanned so many keys the scans of a move will read
+ * @param scanned the scans of a move will read so many keys
  * @param crowded whether the servers on this machine leave too few cores; see {@link Turns}
  */
 public record Preflight(
@@ -273,7 +273,7 @@ public record Preflight(
                 List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
     }
 
-    /** About so long the whole move takes if it must take turns with clients; zero if it never must. */
+    /** The rough time of a whole move in turns; zero if this move takes no turns. */
     public Duration timeInTurns(Throttle throttle) {
         return crowded && throttle.takesTurns()
                 ? Copied.estimateInTurns(scanned, keys, bytes, throttle)
