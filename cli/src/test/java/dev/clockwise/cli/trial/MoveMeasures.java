@@ -202,6 +202,7 @@ class MoveMeasures {
             Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
             Probe moving = stage.probe(0, MILLION.writes(stage.site.movingKeys()), 1);
             warmUp();
+            rest(30); // else the first move pays for the router's compiler
             for (String throttle : List.of("default", "1ms")) {
                 List<Probe.Span> moves = new ArrayList<>();
                 List<Probe.Span> itself = new ArrayList<>();
