@@ -41,6 +41,7 @@ public final class Turns {
     private long nextLook;
     private int looksLeft;
     private int looksUntilGivingWay;
+    private int unfinished;
 
     /** The time of the turns since the last look, less what they may take. */
     private long overtime;
@@ -92,7 +93,6 @@ public final class Turns {
             overtime = 0;
             watched.forEach(this::look);
         }
-        nodes.giveWay(looksLeft > 0 && looksUntilGivingWay == 0);
         return looksLeft > 0;
     }
 
@@ -111,11 +111,21 @@ public final class Turns {
 
     /** Begins a batch when all earlier ones have ended and rested. The result is that of the batch. */
     public <T> CompletableFuture<T> take(Supplier<CompletableFuture<T>> batch) {
-        CompletableFuture<Long> begun = last.thenApply(rested -> nodes.nanoTime());
+        unfinished++;
+        nodes.giveWay(looksUntilGivingWay == 0);
+        CompletableFuture<Long> begun = last.thenApply(free -> nodes.nanoTime());
         CompletableFuture<T> result = begun.thenCompose(now -> batch.get());
         last = result.handle((value, problem) -> true)
                 .thenCompose(over -> nodes.pause(REST_NANOS))
-                .thenRun(() -> overtime += nodes.nanoTime() - begun.join() - STARVED_NANOS);
+                .thenRun(() -> rested(nodes.nanoTime() - begun.join()));
         return result;
+    }
+
+    private void rested(long nanos) {
+        overtime += nanos - STARVED_NANOS;
+        unfinished--;
+        if (unfinished == 0) {
+            nodes.giveWay(false);
+        }
     }
 }

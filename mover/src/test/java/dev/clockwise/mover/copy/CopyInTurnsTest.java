@@ -46,9 +46,16 @@ class CopyInTurnsTest extends TwoServers {
     }
 
     private void awaitLowPriority() {
-        nodes.turns().watch(List.of(nodes.line(from)));
-        await().forever().until(() -> atSource.ask("GET k1") != null && turnsAreDue());
+        keepTheTurn();
         assertThat(priority()).isEqualTo(Thread.MIN_PRIORITY);
+    }
+
+    /** Work at other servers may follow, and nothing would notice if that starved. */
+    @Test
+    void theLoopStopsGivingWayWhenNoTurnFollows() {
+        awaitLowPriority();
+        ownTurn.complete(null);
+        await().forever().until(() -> priority() == Thread.NORM_PRIORITY);
     }
 
     @Test
@@ -90,9 +97,12 @@ class CopyInTurnsTest extends TwoServers {
     @Test
     void slowTurnsGoOnAtTheUsualPriority() {
         awaitLowPriority();
-        nodes.inLoop(() -> nodes.turns().take(() -> nodes.pause(50_000_000))).join();
-        await().forever()
-                .until(() -> atSource.ask("GET k1") != null && turnsAreDue() && priority() == Thread.NORM_PRIORITY);
+        nodes.pause(50_000_000).join();
+        ownTurn.complete(null);
+        nodes.pause(400_000_000).join(); // until the next look
+        assertThat(turnsAreDue()).isTrue();
+        CompletableFuture<?> unused = nodes.inLoop(() -> nodes.turns().take(CompletableFuture::new));
+        assertThat(priority()).isEqualTo(Thread.NORM_PRIORITY);
     }
 
     @Test
