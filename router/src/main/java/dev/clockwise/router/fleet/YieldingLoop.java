@@ -4,6 +4,9 @@ import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -59,10 +62,27 @@ public final class YieldingLoop extends SingleThreadIoEventLoop {
     }
 
     private void runRounds() {
-        standInThread = Thread.currentThread();
+        if (standInThread == null) {
+            standInThread = Thread.currentThread();
+            enterIdleClass();
+        }
         while (givesWay && !isShuttingDown()) {
             super.runIo();
             runAllTasks(TASKS_NANOS);
+        }
+    }
+
+    /** Even at nice 19, Linux lets a thread finish its time slice. In the idle class it must leave the core at once. */
+    private static void enterIdleClass() {
+        if (!Boolean.getBoolean("clockwise.idle")) {
+            return;
+        }
+        try {
+            String thread = String.valueOf(
+                    Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName());
+            new ProcessBuilder("chrt", "--idle", "--pid", "0", thread).start();
+        } catch (IOException noChrt) {
+            // The lowest usual priority has to do.
         }
     }
 }
