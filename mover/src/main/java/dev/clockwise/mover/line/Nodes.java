@@ -3,7 +3,6 @@ package dev.clockwise.mover.line;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.router.fleet.YieldingLoop;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.LoopFlush;
@@ -93,7 +92,6 @@ public final class Nodes implements AutoCloseable {
                 new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         try {
-            loops.group().execute(() -> Visit.lowerPriority(Thread.currentThread()));
             return under(version, source, loops, options, MOVER + "visit-", loops::close);
         } catch (RuntimeException e) {
             loops.close();
@@ -125,13 +123,6 @@ public final class Nodes implements AutoCloseable {
     /** The turns that the batches of all lines take. */
     public Turns turns() {
         return turns;
-    }
-
-    /** Lets the loop work at a low priority, if it can. Call it in the loop. */
-    void giveWay(boolean on) {
-        if (loop instanceof YieldingLoop yielding) {
-            yielding.giveWay(on);
-        }
     }
 
     /** The clock of that loop. */
@@ -196,9 +187,6 @@ public final class Nodes implements AutoCloseable {
     /** Ends all lines, also later ones. When the result is done, nothing is sent any more. */
     public CompletableFuture<Void> abort() {
         return inLoop(() -> {
-            if (!closed) {
-                turns.end(); // only once: later nodes may have the loop by now
-            }
             closed = true;
             List.copyOf(connections).forEach(NodeConnection::abort);
             return CompletableFuture.completedFuture(null);

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 /**
  * Leaves cores to the clients of a crowded machine. At full speed, the mover and each server keep a core busy, and a
  * command waits milliseconds for one. So while clients are there, batches go one at a time, with a rest after each.
- * And the loop works at a low priority meanwhile, unless that starves it.
  *
  * <p>Used in the event loop.
  */
@@ -25,12 +24,6 @@ public final class Turns {
     /** Turns end after so many looks without clients. A single look can miss them. */
     private static final int LOOKS = 4;
 
-    /** Turns that take longer on average mean that the machine has no time to spare. */
-    private static final long STARVED_NANOS = 4 * REST_NANOS;
-
-    /** Then the loop keeps its usual priority for so many looks. */
-    private static final int LOOKS_AFTER_STARVING = 30;
-
     /** A connection that has just run a command on keys. GETRANGE is how a router reads the fence. */
     private static final Pattern CLIENT = Pattern.compile(
             " name=(?!" + Nodes.MOVER + ").* idle=[01] .* cmd=(?!(" + Visit.NO_KEYS + "|getrange|replconf)[ |])");
@@ -40,12 +33,6 @@ public final class Turns {
     private List<Line> watched = List.of();
     private long nextLook;
     private int looksLeft;
-    private int looksUntilGivingWay;
-    private int unfinished;
-
-    /** The time of the turns since the last look, less what they may take. */
-    private long overtime;
-
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     Turns(Nodes nodes) {
@@ -77,7 +64,6 @@ public final class Turns {
     /** No more turns, because the remaining work cannot wait. */
     public void end() {
         watched = List.of();
-        nodes.giveWay(false);
     }
 
     /** Whether batches at a server should {@link #take} turns now. Asking this keeps the answer fresh. */
@@ -89,8 +75,6 @@ public final class Turns {
         if (now - nextLook >= 0) {
             nextLook = now + LOOK_NANOS;
             looksLeft = Math.max(0, looksLeft - 1);
-            looksUntilGivingWay = overtime > 0 ? LOOKS_AFTER_STARVING : Math.max(0, looksUntilGivingWay - 1);
-            overtime = 0;
             watched.forEach(this::look);
         }
         return looksLeft > 0;
@@ -111,21 +95,8 @@ public final class Turns {
 
     /** Begins a batch when all earlier ones have ended and rested. The result is that of the batch. */
     public <T> CompletableFuture<T> take(Supplier<CompletableFuture<T>> batch) {
-        unfinished++;
-        nodes.giveWay(looksUntilGivingWay == 0);
-        CompletableFuture<Long> begun = last.thenApply(free -> nodes.nanoTime());
-        CompletableFuture<T> result = begun.thenCompose(now -> batch.get());
-        last = result.handle((value, problem) -> true)
-                .thenCompose(over -> nodes.pause(REST_NANOS))
-                .thenRun(() -> rested(nodes.nanoTime() - begun.join()));
+        CompletableFuture<T> result = last.thenCompose(rested -> batch.get());
+        last = result.handle((value, problem) -> true).thenCompose(over -> nodes.pause(REST_NANOS));
         return result;
-    }
-
-    private void rested(long nanos) {
-        overtime += nanos - STARVED_NANOS;
-        unfinished--;
-        if (unfinished == 0) {
-            nodes.giveWay(false);
-        }
     }
 }

@@ -45,11 +45,7 @@ public final class Visit implements AutoCloseable {
 
     /** Does the same for several nodes at a time, so that a silent one does not hold up the others. */
     public static <T> void each(Collection<T> nodes, Consumer<T> work) {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, "clockwise-visit");
-            lowerPriority(thread);
-            return thread;
-        });
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> new Thread(task, "clockwise-visit"));
         try {
             CompletableFuture.allOf(nodes.stream()
                             .map(node -> CompletableFuture.runAsync(() -> work.accept(node), threads))
@@ -58,12 +54,6 @@ public final class Visit implements AutoCloseable {
         } finally {
             threads.shutdown();
         }
-    }
-
-    /** No client waits for a visit, but a person does. So its priority is low, but not the lowest. */
-    @SuppressWarnings("ThreadPriorityCheck") // only the delay of others depends on it
-    static void lowerPriority(Thread thread) {
-        thread.setPriority(Thread.MIN_PRIORITY + 1);
     }
 
     /** The node at the other end. */

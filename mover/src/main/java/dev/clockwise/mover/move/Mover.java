@@ -39,7 +39,7 @@ public final class Mover implements AutoCloseable {
 
     /** A mover with an event loop of its own. The source stays the caller's. */
     public static Mover open(TopologySource source, MoveOptions options) {
-        EventLoops loops = EventLoops.startYielding("clockwise-mover");
+        EventLoops loops = EventLoops.start("clockwise-mover", 1);
         Mover mover = new Mover(source, options, loops, CompletableFuture::join);
         mover.own = loops;
         return mover;

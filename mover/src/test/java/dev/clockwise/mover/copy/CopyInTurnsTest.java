@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.mover.line.Stop;
-import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.router.fleet.YieldingLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,73 +34,6 @@ class CopyInTurnsTest extends TwoServers {
     private void assertWaits(CompletableFuture<?> work) {
         nodes.pause(Duration.ofMillis(200).toNanos()).join();
         assertThat(work).isNotDone();
-    }
-
-    /** The priority of the loop. It changes with the next round, which the pause waits for. */
-    private int priority() {
-        return nodes.inLoop(() -> nodes.pause(1_000_000))
-                .thenApplyAsync(later -> Thread.currentThread().getPriority(), nodes.loop())
-                .join();
-    }
-
-    private void awaitLowPriority() {
-        keepTheTurn();
-        assertThat(priority()).isEqualTo(Thread.MIN_PRIORITY);
-    }
-
-    /** Work at other servers may follow, and nothing would notice if that starved. */
-    @Test
-    void theLoopStopsGivingWayWhenNoTurnFollows() {
-        awaitLowPriority();
-        ownTurn.complete(null);
-        await().forever().until(() -> priority() == Thread.NORM_PRIORITY);
-    }
-
-    @Test
-    void theLoopGivesWayInTurnsButNotInTheHold() throws IOException {
-        times(500, "SET k# #");
-        copier.copy().join();
-        assertThat(priority()).isEqualTo(Thread.NORM_PRIORITY);
-        awaitLowPriority();
-        copier.catchUp().join();
-        assertThat(priority()).isEqualTo(Thread.NORM_PRIORITY);
-        awaitLowPriority();
-        assertThat(copier.finish().join()).isTrue();
-        assertThat(priority()).isEqualTo(Thread.NORM_PRIORITY);
-    }
-
-    @Test
-    void anAttemptThatEndsInTurnsLeavesTheLoopAtItsUsualPriority() {
-        awaitLowPriority();
-        nodes.abort().join();
-        assertThat(priority()).isEqualTo(Thread.NORM_PRIORITY);
-    }
-
-    /** No timer is set here, so only the end itself can wake the loop. */
-    @Test
-    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void theLoopEndsWhileItGivesWay() throws Exception {
-        Thread low;
-        try (EventLoops own = EventLoops.startYielding("ending")) {
-            YieldingLoop loop = (YieldingLoop) own.loops().get(0);
-            loop.submit(() -> loop.giveWay(true)).get();
-            low = await().forever()
-                    .until(
-                            () -> loop.submit(Thread::currentThread).get(),
-                            thread -> thread.getPriority() == Thread.MIN_PRIORITY);
-        }
-        low.join();
-    }
-
-    @Test
-    void slowTurnsGoOnAtTheUsualPriority() {
-        awaitLowPriority();
-        nodes.pause(50_000_000).join();
-        ownTurn.complete(null);
-        nodes.pause(400_000_000).join(); // until the next look
-        assertThat(turnsAreDue()).isTrue();
-        CompletableFuture<?> unused = nodes.inLoop(() -> nodes.turns().take(CompletableFuture::new));
-        assertThat(priority()).isEqualTo(Thread.NORM_PRIORITY);
     }
 
     @Test

@@ -8,11 +8,9 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
-import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
-import dev.clockwise.topology.FixedTopologySource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,11 +45,9 @@ abstract class TwoServers {
     final Talk atTarget = target.connect();
     final Node from = Node.of("s").withAddress("127.0.0.1:" + source.port());
     final Node to = Node.of("t").withAddress("127.0.0.1:" + target.port());
-    final EventLoops loops = EventLoops.startYielding("copier");
-    final Nodes nodes = Nodes.under(
+    final Nodes nodes = Nodes.open(
+            List.of(from, to),
             1,
-            new FixedTopologySource(Topology.of(from).withEpoch(1)),
-            loops,
             options -> options.withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1)));
     final Copier copier = copier(Throttle.DEFAULT, Long.MAX_VALUE);
 
@@ -60,7 +56,6 @@ abstract class TwoServers {
     @AfterEach
     void stop() throws IOException {
         nodes.close();
-        loops.close();
         atSource.close();
         atTarget.close();
         source.close();

@@ -11,7 +11,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -39,7 +38,6 @@ import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -64,11 +62,11 @@ public final class EventLoops implements Environment, AutoCloseable {
     private final Descriptors descriptors;
     private final AddressResolverGroup<InetSocketAddress> names;
 
-    private EventLoops(EventLoopGroup group, Descriptors descriptors, Memory memory) {
+    private EventLoops(EventLoopGroup group, boolean epoll, Descriptors descriptors, Memory memory) {
         this.memory = memory;
         this.descriptors = descriptors;
         this.group = group;
-        this.epoll = Epoll.isAvailable();
+        this.epoll = epoll;
         this.names = new DnsAddressResolverGroup(new DnsNameResolverBuilder()
                 .datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class)
                 .ttl(0, NAMES_SECONDS)
@@ -86,25 +84,13 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     /** The same, with bounds on the file descriptors and the memory of clients. */
     public static EventLoops start(String name, int threads, Descriptors descriptors, Memory memory) {
+        boolean epoll = Epoll.isAvailable();
+        IoHandlerFactory handlers = epoll ? HalfOpenEpoll.factory() : NioIoHandler.newFactory();
         return new EventLoops(
-                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers()),
+                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers),
+                epoll,
                 descriptors,
                 memory);
-    }
-
-    /** One {@link YieldingLoop}. */
-    public static EventLoops startYielding(String name) {
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name, true), handlers()) {
-            @Override
-            protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... unused) {
-                return new YieldingLoop(this, executor, handlers, name);
-            }
-        };
-        return new EventLoops(group, Descriptors.unlimited(), Memory.UNBOUNDED);
-    }
-
-    private static IoHandlerFactory handlers() {
-        return Epoll.isAvailable() ? HalfOpenEpoll.factory() : NioIoHandler.newFactory();
     }
 
     @Override
