@@ -33,6 +33,6 @@ public record Copied(
     public static Duration estimateInTurns(long scanned, long keys, long bytes, Throttle throttle) {
         long work = scanned + keys * MICROS_PER_KEY + bytes / BYTES_PER_MICRO;
         return Duration.ofNanos(Turns.REST_NANOS + throttle.delay().toNanos())
-                .multipliedBy(work / Budget.leastMicros(throttle));
+                .multipliedBy(work / Budget.microsInTurn(throttle));
     }
 }

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which work takes turns. A test keeps the turn for itself, so such work cannot go on. */
 @Timeout(120)
@@ -49,6 +51,17 @@ class CopyInTurnsTest extends TwoServers {
         copying.join();
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers("bigstream");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"250, 31", "1, 1"})
+    void aBatchInItsTurnIsSmallButNeverEmpty(int delayMicros, int size) {
+        Throttle throttle = new Throttle(Duration.ofNanos(delayMicros * 1_000L), 0, 0);
+        Budget budget = new Budget(nodes, new Server(nodes.line(from), new Halt()), throttle);
+        keepTheTurn();
+        CompletableFuture<Integer> given = nodes.inLoop(() -> budget.spend(CompletableFuture::completedFuture));
+        ownTurn.complete(null);
+        assertThat(given.join()).isEqualTo(size);
     }
 
     @Test

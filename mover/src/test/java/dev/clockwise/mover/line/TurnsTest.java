@@ -75,9 +75,9 @@ class TurnsTest {
         pass.accept(1_000_000);
         first.completeExceptionally(new Stop("lost"));
         assertThat(failing).isCompletedExceptionally();
-        pass.accept(2_000);
+        pass.accept(500);
         assertThat(second).isNotDone();
-        pass.accept(1_000);
+        pass.accept(200);
         assertThat(second).isCompletedWithValue("ran");
     }
 }
