@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 final class Program implements AutoCloseable {
 
     /** Only what hangs takes so long. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** A move of a million keys in turns takes up to three minutes. */
+    static final Duration PATIENCE = Duration.ofMinutes(6);
 
     private static final String END = "(the process has ended)";
 
