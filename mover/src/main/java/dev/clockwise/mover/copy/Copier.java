@@ -42,6 +42,7 @@ public final class Copier implements AutoCloseable {
     /** So few keys are one batch. Another round would gain nothing. */
     private static final int FEW = 32;
 
+    private static final int NAMES_FROM_SOURCE = 125;
     private static final int ROUNDS_PER_DOUBLING = 3;
     private static final int MOST_DOUBLINGS = 7;
     private static final int HURRY_MICROS = 2_000;
@@ -219,13 +220,15 @@ public final class Copier implements AutoCloseable {
         Set<Key> keys = source.sample().keys();
         keys.addAll(source.ledger().takeUnmet());
         unexpected.stream().filter(key -> source.gives(key.bytes())).forEach(keys::add);
-        // One page comes from the source itself. It would show keys that the copier has never seen.
-        return source.newScan()
-                .next(name -> {
-                    if (source.gives(name) && !source.bigKeys().isBig(new Key(name))) {
-                        keys.add(new Key(name));
-                    }
-                })
+        // Some names come from the source itself. They would show keys that the copier has never seen.
+        Scan scan = source.newScan();
+        return repeatWhile(
+                        () -> scan.hasMore() && scan.seen() < NAMES_FROM_SOURCE,
+                        () -> scan.next(name -> {
+                            if (source.gives(name) && !source.bigKeys().isBig(new Key(name))) {
+                                keys.add(new Key(name));
+                            }
+                        }))
                 .thenCompose(page -> source.copyChanged())
                 .thenCompose(fresh -> new Comparer(source).compare(keys));
     }

@@ -3,6 +3,7 @@ package dev.clockwise.mover.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,14 @@ class ComparerTest extends TwoServers {
         assertThat(failure(copier.compare()))
                 .hasMessageContaining("(differences: 8)")
                 .matches(stop -> !stop.isDoubt());
+    }
+
+    @Test
+    void smallBatchesDoNotShrinkTheSample() throws IOException {
+        times(1_000, "SET k# #");
+        Copier gentle = copier(new Throttle(Duration.ofNanos(1_000), 0, 0), Long.MAX_VALUE);
+        gentle.copy().join();
+        assertThat(gentle.compare().join().sampled()).isGreaterThanOrEqualTo(125);
     }
 
     @Test
