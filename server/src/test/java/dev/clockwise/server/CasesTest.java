@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How routers went wrong in the field, each as a small story: three nodes that keep what they have while they are cut off. */
 @Timeout(60)
@@ -183,6 +185,39 @@ class CasesTest {
                 load.answered(1);
             }
             System.out.println("five times another way: " + load.audit());
+        }
+    }
+
+    /** The old way is slow, and the new one is fast. A client's second command must not be there first. */
+    @ParameterizedTest
+    @ValueSource(strings = {"APPEND %s 2", "MSET %s 2", "EVAL redis.call('append',KEYS[1],2) 1 %s"})
+    void aCommandOnTheNewWayWaitsForThoseOnTheOldWay(String second) throws Exception {
+        client.close();
+        fleet.close();
+        fleet = TestFleet.of(folder, proxies.stream().map(FaultProxy::port).toList(), Duration.ofSeconds(30));
+        client = fleet.talk();
+        String key = keyOf("a");
+        String sign = keyOf("b");
+        assertThat(client.ask("DEL " + key)).isEqualTo(":0\r\n");
+        try (Talk a = nodes.get(0).connect();
+                Talk b = nodes.get(1).connect()) {
+            proxies.get(0).become(Fault.DEAF);
+            client.send("APPEND", key, "1");
+            client.send("SET", sign, "the first command has left");
+            await().until(() -> b.ask("EXISTS " + sign).equals(":1\r\n"));
+            fleet.change(fleet.topology().with(TestFleet.node('a', reached(0).port())));
+
+            client.send(Talk.request(Talk.words(second.replace("%s", key))));
+            await("the second command stays behind")
+                    .during(Duration.ofMillis(300))
+                    .atMost(BOUND)
+                    .until(() -> a.ask("EXISTS " + key).equals(":0\r\n"));
+
+            proxies.get(0).become(Fault.NONE);
+            assertThat(client.readNumber()).isEqualTo(1);
+            assertThat(client.read()).asString().isEqualTo("+OK\r\n");
+            assertThat(client.read()).asString().doesNotStartWith("-");
+            assertThat(a.ask("GET " + key)).endsWith("2\r\n");
         }
     }
 }

@@ -1,11 +1,14 @@
 package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import dev.clockwise.topology.StoreSource;
@@ -99,6 +102,26 @@ class HoldTest extends OnTwoServers {
         assertThat(value(first, "GET " + moves)).hasToString("1");
         assertThat(fleet.listener().fleet().waits().longest()).isPositive();
         assertThat(fleet.get("/metrics").body()).contains("clockwise_move_waits_total{cluster=\"redis\"} 1.0");
+    }
+
+    /** After the hold, a is reached on another connection. The old one is slow. */
+    @Test
+    void aHeldCommandStaysBehindThoseBeforeIt() throws Exception {
+        try (FaultProxy old = FaultProxy.start(firstPort)) {
+            fleet.change(fleet.topology().with(TestFleet.node('a', old.port())));
+            copy();
+            hold();
+            old.become(Fault.DEAF);
+            submit(client, "SET " + stays + " 1", "MSET " + stays + " 2 " + moves + " 2");
+            fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
+            await("the held command stays behind")
+                    .during(Duration.ofMillis(300))
+                    .until(() -> first.ask("GET " + stays).equals(NULL));
+
+            old.become(Fault.NONE);
+            assertThat(reply(client) + reply(client)).isEqualTo("+OK\r\n+OK\r\n");
+            assertThat(value(first, "GET " + stays)).hasToString("2");
+        }
     }
 
     @Test

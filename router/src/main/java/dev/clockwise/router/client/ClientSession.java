@@ -88,6 +88,9 @@ public abstract class ClientSession {
     /** Whether a command of it waits at a node for an element. */
     protected abstract boolean isBlocked();
 
+    /** It {@linkplain #awaitReplies awaits replies}, and only the last one is still missing. */
+    protected abstract void lastIsNext();
+
     /** The memory that requests hold which are not sent on yet, in bytes. */
     protected abstract long requestBytes();
 
@@ -364,6 +367,9 @@ public abstract class ClientSession {
         first = head;
         barrier &= head != null;
         last = head == null ? null : last;
+        if (barrier && inFlight == 1) {
+            lastIsNext();
+        }
     }
 
     /** Reads no more requests, and closes when those that were read have their replies. */

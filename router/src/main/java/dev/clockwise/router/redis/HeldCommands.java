@@ -56,10 +56,10 @@ final class HeldCommands {
         }
     }
 
-    /** Tries the command of a client again, if it has one here. */
+    /** Tries the command of a client again, if it has one here. Earlier commands must have ended, or it could overtake them. */
     void resume(RedisClient client) {
         RoutingTable table = loop.table();
-        Held command = held.remove(client);
+        Held command = client.inFlight() > 1 ? null : held.remove(client);
         if (command == null) {
             return;
         }
@@ -79,6 +79,13 @@ final class HeldCommands {
         command.request().release();
         if (command.forMove()) {
             waits.add(loop.nanoTime() - command.since());
+        }
+    }
+
+    /** All commands before the client's last one have ended. */
+    void lastIsNext(RedisClient client) {
+        if (held.containsKey(client)) {
+            loop.loop().execute(() -> resume(client));
         }
     }
 

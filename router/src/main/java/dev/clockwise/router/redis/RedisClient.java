@@ -31,8 +31,8 @@ public final class RedisClient extends ClientSession {
     /** A request that waits until all before it have their replies. */
     private @Nullable Request waiting;
 
-    /** The version by which its last message went to a node; -1 before the first. */
-    long publishedBy = -1;
+    /** The version of the table when its last request was taken. */
+    long servedBy;
 
     RedisClient(RedisCommands commands, Limits limits, ReplySink sink) {
         super(commands.loop, commands.clients, commands.admission.rate(), sink);
@@ -66,6 +66,11 @@ public final class RedisClient extends ClientSession {
     @Override
     protected boolean isBlocked() {
         return commands.blocking.bytes(this) > 0;
+    }
+
+    @Override
+    protected void lastIsNext() {
+        commands.held.lastIsNext(this);
     }
 
     @Override

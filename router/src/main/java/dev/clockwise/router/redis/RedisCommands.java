@@ -97,15 +97,13 @@ public final class RedisCommands {
     boolean serve(RedisClient client, Request request) {
         RoutingTable table = loop.table();
         CommandSpec found = learned.table().find(request);
-        if (found != null
-                && client.inFlight() > 0
-                && !client.transaction().isOpen()
-                && isServedAlone(client, table, found, request)) {
+        if (client.inFlight() > 0 && mustWait(client, table, found, request)) {
             return false;
         }
         if (client.expectsLargeReplies() && (found == null || !isSmallRead(found, found.treatment(request), request))) {
             return false;
         }
+        client.servedBy = table.version();
         PendingReply pending = client.nextReply();
         Node owner = null;
         try {
@@ -141,11 +139,17 @@ public final class RedisCommands {
                 && request.frame().readableBytes() < Memory.STEP;
     }
 
+    /** A new version may reach the same server on another connection. There a command could overtake the earlier ones. */
+    private static boolean mustWait(
+            RedisClient client, RoutingTable table, @Nullable CommandSpec spec, Request request) {
+        return client.servedBy != table.version()
+                || (spec != null && !client.transaction().isOpen() && isServedAlone(spec, request));
+    }
+
     /** Whether a command changes the connection, or goes another way than the commands before it. */
-    private static boolean isServedAlone(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
+    private static boolean isServedAlone(CommandSpec spec, Request request) {
         return switch (spec.treatment(request)) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
-            case CHANNEL -> client.publishedBy >= 0 && client.publishedBy != table.version();
             case LOCAL ->
                 spec.name().equals("hello")
                         || spec.name().equals("auth")
@@ -193,11 +197,7 @@ public final class RedisCommands {
             RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
         boolean queued = client.transaction().isOpen() && !LocalCommands.isEnd(spec);
         switch (queued ? Treatment.TRANSACTION : spec.treatment(request)) {
-            case CHANNEL -> {
-                client.publishedBy = table.version();
-                send(client, spec, planner.plan(table, spec, request), pending);
-            }
-            case KEYED, SPLIT, ANY -> send(client, spec, planner.plan(table, spec, request), pending);
+            case KEYED, SPLIT, ANY, CHANNEL -> send(client, spec, planner.plan(table, spec, request), pending);
             case EVERY -> atEveryNode(client, table, spec, request, pending);
             case SCAN -> listing.scan(client, table, request, pending);
             case ELEMENT_SCAN ->
