@@ -190,59 +190,53 @@ class MoveMeasures {
         head(
                 "Commands on other keys",
                 "Keys: " + MILLION
-                        + ". A client writes a key that stays every millisecond, through one router. Another one does so with keys that move. Each whole command"
-                        + " is followed by as much time without a move. Quiet seconds are those in which the host took"
-                        + " 10 ms at most from this virtual machine. Times are in ms. Aim: p99 rises by 0.5 at most.",
-                "throttle | what is counted | seconds without | seconds with | p50 without | p50 with | p99 without"
-                        + " | p99 with | rise of p99 | p99.9 without | p99.9 with");
-        try (Stage stage = new Stage();
-                StolenTime stolen = new StolenTime()) {
-            stage.start("file", 1, MILLION);
-            stage.runIn();
-            Probe probe = stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
-            Probe moving = stage.probe(0, MILLION.writes(stage.site.movingKeys()), 1);
-            warmUp();
-            rest(30); // else the first move pays for the router's compiler
-            for (String throttle : List.of("default", "1ms")) {
-                List<Probe.Span> moves = new ArrayList<>();
-                List<Probe.Span> itself = new ArrayList<>();
-                List<Probe.Span> calms = new ArrayList<>();
-                while (moves.size() <= ROUNDS) {
-                    Timing move = throttle.equals("default") ? stage.move() : stage.move("--throttle", throttle);
-                    rest(1); // the servers may still tidy up
-                    Probe.Span calm = rest(move.whole().seconds() * SCALE);
-                    moves.add(move.whole());
-                    itself.add(move.own());
-                    calms.add(calm);
-                    compareWithCalm(throttle, stage.direction(), probe, List.of(calm), List.of(move.whole()));
+                        + ". A client writes a key that stays every millisecond, through one router. Another one does so with"
+                        + " keys that move. Each first move has a new router and new servers. Each whole command is followed by as"
+                        + " much time without a move. Quiet seconds are those in which the host took 10 ms at most from this"
+                        + " virtual machine. Waits are in ms. Aim: in each move with the default throttle, p99 rises by 0.5 at most.",
+                "move | nodes | took, s | quiet seconds of it | p50 without | p50 with | p99 without | p99 with"
+                        + " | rise of p99 | p99.9 without | p99.9 with");
+        for (int round = 1; round <= ROUNDS; round++) {
+            try (Stage stage = new Stage();
+                    StolenTime stolen = new StolenTime()) {
+                stage.start("file", 1, MILLION);
+                stage.runIn();
+                Probe probe =
+                        stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
+                Probe moving = stage.probe(0, MILLION.writes(stage.site.movingKeys()), 1);
+                warmUp();
+                rest(30); // else the first move pays for the router's start
+                compareWithCalm("first move", stage, probe, stolen);
+                if (round == ROUNDS) {
+                    compareWithCalm("second move", stage, probe, stolen);
+                    compareWithCalm("`--throttle 1ms`", stage, probe, stolen, "--throttle", "1ms");
+                    compareWithCalm("`--throttle 1ms`", stage, probe, stolen, "--throttle", "1ms");
                 }
-                compareWithCalm(throttle, "**all**", probe, calms, moves);
-                compareWithCalm(throttle, "all but start and pre-flight", probe, calms, itself);
-                compareWithCalm(throttle, "quiet seconds", probe, stolen.quiet(calms), stolen.quiet(moves));
+                assertThat(probe.errors() + moving.errors()).isZero();
             }
-            assertThat(probe.errors() + moving.errors()).isZero();
         }
     }
 
-    private static void compareWithCalm(
-            String throttle, String counted, Probe probe, List<Probe.Span> calms, List<Probe.Span> moves) {
-        if (calms.isEmpty() || moves.isEmpty()) {
-            return;
-        }
-        double without = probe.percentileMillis(calms, 99);
-        double with = probe.percentileMillis(moves, 99);
+    private static void compareWithCalm(String name, Stage stage, Probe probe, StolenTime stolen, String... options)
+            throws Exception {
+        Probe.Span whole = stage.move(options).whole();
+        rest(1); // the servers may still tidy up
+        List<Probe.Span> calm = List.of(rest(whole.seconds() * SCALE));
+        List<Probe.Span> move = List.of(whole);
+        double without = probe.percentileMillis(calm, 99);
+        double with = probe.percentileMillis(move, 99);
         row(
-                throttle,
-                counted,
-                calms.stream().mapToDouble(Probe.Span::seconds).sum(),
-                moves.stream().mapToDouble(Probe.Span::seconds).sum(),
-                probe.percentileMillis(calms, 50),
-                probe.percentileMillis(moves, 50),
+                name,
+                stage.direction(),
+                whole.seconds(),
+                stolen.quiet(move).stream().mapToDouble(Probe.Span::seconds).sum(),
+                probe.percentileMillis(calm, 50),
+                probe.percentileMillis(move, 50),
                 without,
                 with,
                 with - without,
-                probe.percentileMillis(calms, 99.9),
-                probe.percentileMillis(moves, 99.9));
+                probe.percentileMillis(calm, 99.9),
+                probe.percentileMillis(move, 99.9));
     }
 
     @Test
