@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class Program implements AutoCloseable {
 
     /** Only what hangs takes so long. A move of a million keys in turns takes up to three minutes. */
-    static final Duration PATIENCE = Duration.ofMinutes(6);
+    static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final String END = "(the process has ended)";
 

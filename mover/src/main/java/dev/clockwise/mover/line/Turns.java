@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  */
 public final class Turns {
     /** The rest after each batch. */
-    public static final long REST_NANOS = 1_200_000;
+    public static final long REST_NANOS = 2_500_000;
 
     private static final long LOOK_NANOS = 300_000_000;
 
