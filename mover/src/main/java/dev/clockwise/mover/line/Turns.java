@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class Turns {
     /** The rest after each batch. */
-    public static final long REST_NANOS = 2_500_000;
+    public static final long REST_NANOS = 2_000_000;
 
     private static final long LOOK_NANOS = 300_000_000;
 
@@ -96,7 +97,16 @@ public final class Turns {
     /** Begins a batch when all earlier ones have ended and rested. The result is that of the batch. */
     public <T> CompletableFuture<T> take(Supplier<CompletableFuture<T>> batch) {
         CompletableFuture<T> result = last.thenCompose(rested -> batch.get());
-        last = result.handle((value, problem) -> true).thenCompose(over -> nodes.pause(REST_NANOS));
+        last = result.handle((value, problem) -> true).thenCompose(over -> rest());
         return result;
+    }
+
+    /**
+     * The loop's thread really sleeps, once it has sent all. Else each write of a client would wake it with a changed key,
+     * just when the router needs a core for the reply. The keys wait in the socket meanwhile.
+     */
+    private CompletableFuture<Void> rest() {
+        CompletableFuture<?> unused = nodes.pause(0).thenRun(() -> LockSupport.parkNanos(this, REST_NANOS));
+        return nodes.pause(REST_NANOS);
     }
 }

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +139,19 @@ class CopyInTurnsTest extends TwoServers {
         afterScan.complete(null);
         copying.join();
         assertEqualServers();
+    }
+
+    /** A thread that waits for the network would wake at each write of a client. */
+    @Test
+    void theMoverSleepsInARest() {
+        Thread mover =
+                nodes.inLoop(() -> completedFuture(Thread.currentThread())).join();
+        await().pollInterval(Duration.ofMillis(10)).until(() -> {
+            CompletableFuture<?> unused = nodes.inLoop(() -> nodes.turns().take(() -> nodes.pause(0)));
+            return Stream.generate(() -> LockSupport.getBlocker(mover))
+                    .limit(10_000_000)
+                    .anyMatch(blocker -> blocker == nodes.turns());
+        });
     }
 
     @Test

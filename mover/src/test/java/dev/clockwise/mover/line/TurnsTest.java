@@ -75,7 +75,7 @@ class TurnsTest {
         pass.accept(1_000_000);
         first.completeExceptionally(new Stop("lost"));
         assertThat(failing).isCompletedExceptionally();
-        pass.accept(1_100);
+        pass.accept(1_900);
         assertThat(second).isNotDone();
         pass.accept(200);
         assertThat(second).isCompletedWithValue("ran");

@@ -49,7 +49,7 @@ final class HeldCommands {
         }
     }
 
-    /** Tries all again. */
+    /** Tries all again. One with earlier commands in flight is tried when those have ended. */
     void resumeAll() {
         for (RedisClient client : List.copyOf(held.keySet())) {
             resume(client);
@@ -82,8 +82,8 @@ final class HeldCommands {
         }
     }
 
-    /** All commands before the client's last one have ended. */
-    void lastIsNext(RedisClient client) {
+    /** The same in a task of its own, for a caller that is still sending the client's replies. */
+    void resumeSoon(RedisClient client) {
         if (held.containsKey(client)) {
             loop.loop().execute(() -> resume(client));
         }

@@ -31,7 +31,7 @@ public final class RedisClient extends ClientSession {
     /** A request that waits until all before it have their replies. */
     private @Nullable Request waiting;
 
-    /** The version of the table when its last request was taken. */
+    /** The version of the table when its last request was taken. A held one may leave later, but nothing follows it then. */
     long servedBy;
 
     RedisClient(RedisCommands commands, Limits limits, ReplySink sink) {
@@ -70,7 +70,7 @@ public final class RedisClient extends ClientSession {
 
     @Override
     protected void lastIsNext() {
-        commands.held.lastIsNext(this);
+        commands.held.resumeSoon(this);
     }
 
     @Override

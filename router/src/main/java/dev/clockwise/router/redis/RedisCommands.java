@@ -139,7 +139,10 @@ public final class RedisCommands {
                 && request.frame().readableBytes() < Memory.STEP;
     }
 
-    /** A new version may reach the same server on another connection. There a command could overtake the earlier ones. */
+    /**
+     * Whether a request waits for the client's earlier replies. Each does so after a new version, which may reach the same
+     * server on another connection. There it could overtake them.
+     */
     private static boolean mustWait(
             RedisClient client, RoutingTable table, @Nullable CommandSpec spec, Request request) {
         return client.servedBy != table.version()
