@@ -195,7 +195,7 @@ class MoveMeasures {
                         + " much time without a move. Quiet seconds are those in which the host took 10 ms at most from this"
                         + " virtual machine. Waits are in ms. Aim: in each move with the default throttle, p99 rises by 0.5 at most.",
                 "move | nodes | took, s | quiet seconds of it | p50 without | p50 with | p99 without | p99 with"
-                        + " | rise of p99 | p99.9 without | p99.9 with");
+                        + " | rise of p99 | in quiet seconds | p99.9 without | p99.9 with");
         for (int round = 1; round <= ROUNDS; round++) {
             try (Stage stage = new Stage();
                     StolenTime stolen = new StolenTime()) {
@@ -223,18 +223,23 @@ class MoveMeasures {
         rest(1); // the servers may still tidy up
         List<Probe.Span> calm = List.of(rest(whole.seconds() * SCALE));
         List<Probe.Span> move = List.of(whole);
+        List<Probe.Span> quietCalm = stolen.quiet(calm);
+        List<Probe.Span> quietMove = stolen.quiet(move);
         double without = probe.percentileMillis(calm, 99);
         double with = probe.percentileMillis(move, 99);
         row(
                 name,
                 stage.direction(),
                 whole.seconds(),
-                stolen.quiet(move).stream().mapToDouble(Probe.Span::seconds).sum(),
+                quietMove.stream().mapToDouble(Probe.Span::seconds).sum(),
                 probe.percentileMillis(calm, 50),
                 probe.percentileMillis(move, 50),
                 without,
                 with,
                 with - without,
+                quietMove.isEmpty() || quietCalm.isEmpty()
+                        ? "none"
+                        : cell(probe.percentileMillis(quietMove, 99) - probe.percentileMillis(quietCalm, 99)),
                 probe.percentileMillis(calm, 99.9),
                 probe.percentileMillis(move, 99.9));
     }
