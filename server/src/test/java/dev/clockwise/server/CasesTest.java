@@ -207,11 +207,13 @@ class CasesTest {
             await().until(() -> b.ask("EXISTS " + sign).equals(":1\r\n"));
             fleet.change(fleet.topology().with(TestFleet.node('a', reached(0).port())));
 
+            long before = fleet.requests();
             client.send(Talk.request(Talk.words(second.replace("%s", key))));
-            await("the second command stays behind")
-                    .during(Duration.ofMillis(300))
-                    .atMost(BOUND)
-                    .until(() -> a.ask("EXISTS " + key).equals(":0\r\n"));
+            await().until(() -> fleet.requests() > before);
+            fleet.awaitDone("a");
+            assertThat(a.ask("EXISTS " + key))
+                    .as("the second command stays behind")
+                    .isEqualTo(":0\r\n");
 
             proxies.get(0).become(Fault.NONE);
             assertThat(client.readNumber()).isEqualTo(1);

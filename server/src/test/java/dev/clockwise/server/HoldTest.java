@@ -1,7 +1,6 @@
 package dev.clockwise.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
@@ -114,9 +113,10 @@ class HoldTest extends OnTwoServers {
             old.become(Fault.DEAF);
             submit(client, "SET " + stays + " 1", "MSET " + stays + " 2 " + moves + " 2");
             fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
-            await("the held command stays behind")
-                    .during(Duration.ofMillis(300))
-                    .until(() -> first.ask("GET " + stays).equals(NULL));
+            fleet.awaitDone("a");
+            assertThat(first.ask("GET " + stays))
+                    .as("the held command stays behind")
+                    .isEqualTo(NULL);
 
             old.become(Fault.NONE);
             assertThat(reply(client) + reply(client)).isEqualTo("+OK\r\n+OK\r\n");

@@ -10,6 +10,8 @@ import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
@@ -218,6 +220,31 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
         await(() -> revision().version() >= next.version(), "version " + next.version());
         listener.fleet()
                 .inEachLoop(loop -> CompletableFuture.completedFuture(null))
+                .join();
+    }
+
+    /** How many requests the router has read from its present clients. */
+    long requests() {
+        return listener.clients().all().stream()
+                .mapToLong(client -> CompletableFuture.supplyAsync(
+                                client::requests, client.loop().loop())
+                        .join())
+                .sum();
+    }
+
+    /** Waits until a node has done all that the router has sent to its present address. */
+    void awaitDone(String id) {
+        Node node = topology.node(id).orElseThrow();
+        listener.fleet()
+                .inEachLoop(loop -> {
+                    CompletableFuture<Void> done = new CompletableFuture<>();
+                    loop.to(node)
+                            .send(new OwnCall(
+                                    Ask.frame("PING"),
+                                    pong -> done.complete(null),
+                                    failure -> done.completeExceptionally(new IOException(failure.error()))));
+                    return done;
+                })
                 .join();
     }
 
