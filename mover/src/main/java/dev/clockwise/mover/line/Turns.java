@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class Turns {
     /** The rest after each batch. */
-    public static final long REST_NANOS = 2_000_000;
+    public static final long REST_NANOS = 3_000_000;
 
     private static final long LOOK_NANOS = 300_000_000;
 
