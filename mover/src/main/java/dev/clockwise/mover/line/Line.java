@@ -71,7 +71,12 @@ public final class Line {
             CompletableFuture<Value> reply = new CompletableFuture<>();
             open.send(new OwnCall(
                     RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(),
-                    bytes -> reply.complete(ValueParser.parse(bytes)),
+                    bytes -> {
+                        nodes.turns().giveWay();
+                        Value value = ValueParser.parse(bytes);
+                        nodes.turns().giveWay();
+                        reply.complete(value);
+                    },
                     failure -> {
                         if (!open.isClosed()) {
                             nodes.loop().execute(open::abort);

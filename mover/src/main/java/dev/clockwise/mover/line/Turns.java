@@ -20,6 +20,9 @@ public final class Turns {
     /** The rest after each batch. */
     public static final long REST_NANOS = 3_000_000;
 
+    /** A turn gives way only for so long. Else a busy core would cost it a whole time slice at each step. */
+    static final long GIVE_WAY_NANOS = 1_000_000;
+
     private static final long LOOK_NANOS = 300_000_000;
 
     /** Turns end after so many looks without clients. A single look can miss them. */
@@ -34,6 +37,7 @@ public final class Turns {
     private List<Line> watched = List.of();
     private long nextLook;
     private int looksLeft;
+    private long giveWayUntil;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     Turns(Nodes nodes) {
@@ -59,6 +63,7 @@ public final class Turns {
         nodes.loop().execute(() -> {
             watched = servers.stream().filter(line -> isHere(line.node())).toList();
             nextLook = nodes.nanoTime();
+            giveWayUntil = nextLook;
         });
     }
 
@@ -96,9 +101,29 @@ public final class Turns {
 
     /** Begins a batch when all earlier ones have ended and rested. The result is that of the batch. */
     public <T> CompletableFuture<T> take(Supplier<CompletableFuture<T>> batch) {
-        CompletableFuture<T> result = last.thenCompose(rested -> batch.get());
+        CompletableFuture<T> result = last.thenCompose(rested -> begin(batch));
         last = result.handle((value, problem) -> true).thenCompose(over -> rest());
         return result;
+    }
+
+    private <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> batch) {
+        giveWayUntil = nodes.nanoTime() + GIVE_WAY_NANOS;
+        giveWay();
+        CompletableFuture<T> result = batch.get();
+        giveWay();
+        return result;
+    }
+
+    /** Call it between the steps of a turn. A router or server that waits for this core then goes first. */
+    @SuppressWarnings("ThreadPriorityCheck") // only the delay of others depends on it
+    void giveWay() {
+        if (givesWay()) {
+            Thread.yield();
+        }
+    }
+
+    boolean givesWay() {
+        return !watched.isEmpty() && nodes.nanoTime() - giveWayUntil < 0;
     }
 
     /**
@@ -106,6 +131,7 @@ public final class Turns {
      * just when the router needs a core for the reply. The keys wait in the socket meanwhile.
      */
     private CompletableFuture<Void> rest() {
+        giveWay();
         CompletableFuture<?> unused = nodes.pause(0).thenRun(() -> LockSupport.parkNanos(this, REST_NANOS));
         return nodes.pause(REST_NANOS);
     }
