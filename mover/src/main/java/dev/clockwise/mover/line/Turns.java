@@ -21,7 +21,7 @@ public final class Turns {
     public static final long REST_NANOS = 3_000_000;
 
     /** A turn gives way only for so long. Else a busy core would cost it a whole time slice at each step. */
-    static final long GIVE_WAY_NANOS = 1_000_000;
+    private static final long GIVE_WAY_NANOS = 1_000_000;
 
     private static final long LOOK_NANOS = 300_000_000;
 

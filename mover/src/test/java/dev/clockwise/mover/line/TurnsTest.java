@@ -11,7 +11,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +18,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TurnsTest {
+
+    private final EmbeddedChannel clock = new EmbeddedChannel();
+    private final Nodes nodes = new Nodes(clock.eventLoop(), (node, protocol) -> fail("no server is needed"), () -> {});
+    private final Turns turns = nodes.turns();
+
+    TurnsTest() {
+        clock.freezeTime();
+    }
+
+    private void pass(long micros) {
+        clock.advanceTimeBy(micros, TimeUnit.MICROSECONDS);
+        clock.runPendingTasks();
+    }
 
     @ParameterizedTest
     @CsvSource({
@@ -62,22 +74,40 @@ class TurnsTest {
 
     @Test
     void aBatchWaitsForTheOneBeforeAndForItsRestEvenIfItFails() {
-        EmbeddedChannel clock = new EmbeddedChannel();
-        clock.freezeTime();
-        Nodes nodes = new Nodes(clock.eventLoop(), (node, protocol) -> fail("no server is needed"), () -> {});
-        LongConsumer pass = micros -> {
-            clock.advanceTimeBy(micros, TimeUnit.MICROSECONDS);
-            clock.runPendingTasks();
-        };
         CompletableFuture<String> first = new CompletableFuture<>();
-        CompletableFuture<String> failing = nodes.turns().take(() -> first);
-        CompletableFuture<String> second = nodes.turns().take(() -> completedFuture("ran"));
-        pass.accept(1_000_000);
+        CompletableFuture<String> failing = turns.take(() -> first);
+        CompletableFuture<String> second = turns.take(() -> completedFuture("ran"));
+        pass(1_000_000);
         first.completeExceptionally(new Stop("lost"));
         assertThat(failing).isCompletedExceptionally();
-        pass.accept(1_900);
+        pass(2_900);
         assertThat(second).isNotDone();
-        pass.accept(200);
+        pass(200);
         assertThat(second).isCompletedWithValue("ran");
+    }
+
+    /** Begins a turn that does not end. */
+    private void beginTurn() {
+        turns.watch(List.of(nodes.line(Node.of("127.0.0.1:1"))));
+        pass(0);
+        assertThat(turns.givesWay()).as("before the turn").isFalse();
+        assertThat(turns.take(CompletableFuture::new)).isNotDone();
+        assertThat(turns.givesWay()).as("in the turn").isTrue();
+    }
+
+    @Test
+    void aTurnGivesWayOnlyInItsFirstMillisecond() {
+        beginTurn();
+        pass(900);
+        assertThat(turns.givesWay()).isTrue();
+        pass(200);
+        assertThat(turns.givesWay()).isFalse();
+    }
+
+    @Test
+    void workThatCannotWaitDoesNotGiveWay() {
+        beginTurn();
+        turns.end();
+        assertThat(turns.givesWay()).isFalse();
     }
 }
