@@ -60,11 +60,15 @@ public final class Turns {
 
     /** From now on, turns are taken while clients use one of these servers on this machine. */
     public void watch(List<Line> servers) {
-        nodes.loop().execute(() -> {
-            watched = servers.stream().filter(line -> isHere(line.node())).toList();
-            nextLook = nodes.nanoTime();
-            giveWayUntil = nextLook;
-        });
+        CompletableFuture<?> unused = CompletableFuture.runAsync(() -> beginToWatch(servers), nodes.loop());
+    }
+
+    /** It looks at once, so the first batch knows of the clients. */
+    private void beginToWatch(List<Line> servers) {
+        watched = servers.stream().filter(line -> isHere(line.node())).toList();
+        nextLook = nodes.nanoTime();
+        giveWayUntil = nextLook;
+        watched.forEach(this::look);
     }
 
     /** No more turns, because the remaining work cannot wait. */

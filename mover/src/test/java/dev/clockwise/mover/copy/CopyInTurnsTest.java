@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
+import dev.clockwise.mover.line.Line;
 import dev.clockwise.mover.line.Stop;
 import java.io.IOException;
 import java.time.Duration;
@@ -162,6 +163,17 @@ class CopyInTurnsTest extends TwoServers {
                                 servers.stream().map(nodes.turns()::areDueAt).toList()))
                         .join())
                 .containsExactly(true, false);
+    }
+
+    /** A router renames its connections when a move begins. Just then, a look finds no command of a client. */
+    @Test
+    void theFirstBatchTakesItsTurnToo() throws IOException {
+        Line line = nodes.line(from);
+        atSource.ask("GET k1");
+        nodes.turns().watch(List.of(line));
+        line.ask("PING").join();
+        atSource.ask("CLIENT SETNAME router");
+        assertThat(turnsAreDue()).isTrue();
     }
 
     @Test

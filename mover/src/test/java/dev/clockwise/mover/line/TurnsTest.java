@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TurnsTest {
 
     private final EmbeddedChannel clock = new EmbeddedChannel();
-    private final Nodes nodes = new Nodes(clock.eventLoop(), (node, protocol) -> fail("no server is needed"), () -> {});
+    private final Nodes nodes = new Nodes(clock.eventLoop(), (node, protocol) -> fail("no server is there"), () -> {});
     private final Turns turns = nodes.turns();
 
     TurnsTest() {
