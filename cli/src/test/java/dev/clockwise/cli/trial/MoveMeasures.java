@@ -187,61 +187,106 @@ class MoveMeasures {
 
     @Test
     void others() throws Exception {
-        head(
-                "Commands on other keys",
-                "Keys: " + MILLION
-                        + ". A client writes a key that stays every millisecond, through one router. Another one does so with"
-                        + " keys that move. Each first move has a new router and new servers. Each whole command is followed by as"
-                        + " much time without a move. Quiet seconds are those in which the host took 10 ms at most from this"
-                        + " virtual machine. Waits are in ms. Aim: in each move with the default throttle, p99 rises by 0.5 at most.",
-                "move | nodes | took, s | quiet seconds of it | p50 without | p50 with | p99 without | p99 with"
-                        + " | rise of p99 | in quiet seconds | p99.9 without | p99.9 with");
+        headOfOthers("Commands on other keys", MILLION, "Each first move has a new router and new servers.");
         for (int round = 1; round <= ROUNDS; round++) {
-            try (Stage stage = new Stage();
-                    StolenTime stolen = new StolenTime()) {
-                stage.start("file", 1, MILLION);
-                stage.runIn();
-                Probe probe =
-                        stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
-                Probe moving = stage.probe(0, MILLION.writes(stage.site.movingKeys()), 1);
-                warmUp();
-                rest(30); // else the first move pays for the router's start
-                compareWithCalm("first move", stage, probe, stolen);
+            try (Bystander client = new Bystander(MILLION)) {
+                client.sitThrough("first move");
                 if (round == ROUNDS) {
-                    compareWithCalm("second move", stage, probe, stolen);
-                    compareWithCalm("`--throttle 1ms`", stage, probe, stolen, "--throttle", "1ms");
-                    compareWithCalm("`--throttle 1ms`", stage, probe, stolen, "--throttle", "1ms");
+                    client.sitThrough("second move");
+                    client.sitThrough("`--throttle 1ms`", "--throttle", "1ms");
+                    client.sitThrough("`--throttle 1ms`", "--throttle", "1ms");
                 }
-                assertThat(probe.errors() + moving.errors()).isZero();
             }
         }
     }
 
-    private static void compareWithCalm(String name, Stage stage, Probe probe, StolenTime stolen, String... options)
-            throws Exception {
-        Probe.Span whole = stage.move(options).whole();
-        rest(1); // the servers may still tidy up
-        List<Probe.Span> calm = List.of(rest(whole.seconds() * SCALE));
-        List<Probe.Span> move = List.of(whole);
-        List<Probe.Span> quietCalm = stolen.quiet(calm);
-        List<Probe.Span> quietMove = stolen.quiet(move);
-        double without = probe.percentileMillis(calm, 99);
-        double with = probe.percentileMillis(move, 99);
-        row(
-                name,
-                stage.direction(),
-                whole.seconds(),
-                quietMove.stream().mapToDouble(Probe.Span::seconds).sum(),
-                probe.percentileMillis(calm, 50),
-                probe.percentileMillis(move, 50),
-                without,
-                with,
-                with - without,
-                quietMove.isEmpty() || quietCalm.isEmpty()
-                        ? "none"
-                        : cell(probe.percentileMillis(quietMove, 99) - probe.percentileMillis(quietCalm, 99)),
-                probe.percentileMillis(calm, 99.9),
-                probe.percentileMillis(move, 99.9));
+    @Test
+    void small() throws Exception {
+        headOfOthers("Commands on other keys, in small moves", FEW, "One router makes all moves.");
+        try (Bystander client = new Bystander(FEW)) {
+            for (int move = 1; move <= MOVES; move++) {
+                client.sitThrough("move " + move);
+            }
+            client.tellOfAll();
+        }
+    }
+
+    private static void headOfOthers(String title, Strings strings, String routers) {
+        head(
+                title,
+                "Keys: " + strings
+                        + ". A client writes a key that stays every millisecond, through one router. Another one does so with"
+                        + " keys that move. " + routers + " Each whole command is followed by as"
+                        + " much time without a move. Quiet seconds are those in which the host took 10 ms at most from this"
+                        + " virtual machine. Waits are in ms. Aim: with the default throttle, p99 rises by 0.5 at most.",
+                "move | nodes | took, s | quiet seconds of it | p50 without | p50 with | p99 without | p99 with"
+                        + " | rise of p99 | in quiet seconds | p99.9 without | p99.9 with");
+    }
+
+    /** A client of keys that stay, on a stage of its own. It compares each move with as much time without one. */
+    private static final class Bystander implements AutoCloseable {
+        private final Stage stage = new Stage();
+        private final StolenTime stolen = new StolenTime();
+        private final List<Probe.Span> moves = new ArrayList<>();
+        private final List<Probe.Span> calms = new ArrayList<>();
+        private final Probe probe;
+        private final Probe moving;
+
+        Bystander(Strings strings) throws Exception {
+            try {
+                stage.start("file", 1, strings);
+                stage.runIn();
+                probe = stage.probe(0, strings.writes(stage.site.movingKeys().negate()), 1);
+                moving = stage.probe(0, strings.writes(stage.site.movingKeys()), 1);
+                warmUp();
+                rest(30); // else the first move pays for the router's start
+            } catch (Exception | AssertionError e) {
+                close();
+                throw e;
+            }
+        }
+
+        void sitThrough(String name, String... options) throws Exception {
+            Probe.Span move = stage.move(options).whole();
+            rest(1); // the servers may still tidy up
+            Probe.Span calm = rest(move.seconds() * SCALE);
+            moves.add(move);
+            calms.add(calm);
+            tell(name, stage.direction(), List.of(move), List.of(calm));
+            assertThat(probe.errors() + moving.errors()).isZero();
+        }
+
+        void tellOfAll() {
+            tell("all together", "", moves, calms);
+        }
+
+        private void tell(String name, String direction, List<Probe.Span> move, List<Probe.Span> calm) {
+            List<Probe.Span> quietCalm = stolen.quiet(calm);
+            List<Probe.Span> quietMove = stolen.quiet(move);
+            double without = probe.percentileMillis(calm, 99);
+            double with = probe.percentileMillis(move, 99);
+            row(
+                    name,
+                    direction,
+                    move.stream().mapToDouble(Probe.Span::seconds).sum(),
+                    quietMove.stream().mapToDouble(Probe.Span::seconds).sum(),
+                    probe.percentileMillis(calm, 50),
+                    probe.percentileMillis(move, 50),
+                    without,
+                    with,
+                    with - without,
+                    quietMove.isEmpty() || quietCalm.isEmpty()
+                            ? "none"
+                            : cell(probe.percentileMillis(quietMove, 99) - probe.percentileMillis(quietCalm, 99)),
+                    probe.percentileMillis(calm, 99.9),
+                    probe.percentileMillis(move, 99.9));
+        }
+
+        @Override
+        public void close() {
+            stolen.close();
+            stage.close();
+        }
     }
 
     @Test
