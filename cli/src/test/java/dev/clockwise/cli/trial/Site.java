@@ -117,7 +117,10 @@ final class Site implements AutoCloseable {
 
     /** Starts {@code clockwise move} to four or five nodes. */
     Program startMove(String source, int size, String... options) throws IOException {
-        List<String> move = Program.with(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"), options);
+        String core = System.getProperty("clockwise.moversCore", ""); // bench/move -apart
+        List<String> move = new ArrayList<>(core.isEmpty() ? List.of() : List.of("taskset", "-c", core));
+        move.addAll(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"));
+        move.addAll(List.of(options));
         return start(
                 "move",
                 size == 5
