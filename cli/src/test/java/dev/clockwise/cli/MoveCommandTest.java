@@ -132,13 +132,15 @@ class MoveCommandTest {
     }
 
     @Test
-    void thePlanWarnsWhenTurnsCostTime() throws IOException {
-        String told = "so the move rests often";
-        assertThat(run(1, "move " + replace).text()).doesNotContain(told);
+    void thePlanHasOneForecastWhateverTheLatencyBudget() throws IOException {
         ask(first, "EVAL for\ti=1,100000\tdo\tredis.call('SET',i,i)end 0");
-        boolean crowded = Runtime.getRuntime().availableProcessors() <= 3;
-        assertThat(run(1, "move " + replace).text().contains(told)).isEqualTo(crowded);
-        assertThat(run(1, "move --throttle 1ms " + replace).text()).doesNotContain(told);
+        for (String budget : List.of("0.001ms", "0.25ms", "0.9ms", "1ms", "500ms")) {
+            assertThat(run(1, "move --throttle " + budget + " " + replace)
+                            .text()
+                            .lines())
+                    .filteredOn(line -> line.matches("(?i).*expect .*"))
+                    .hasSize(1);
+        }
     }
 
     @Test

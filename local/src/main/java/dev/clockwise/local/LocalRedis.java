@@ -78,11 +78,22 @@ public final class LocalRedis implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static LocalRedis start(int port, String... options) throws IOException, InterruptedException {
-        if (port == 0) {
-            return start(options);
-        }
-        List<String> command =
-                new ArrayList<>(List.of(RedisBinary.chosen().path().toString()));
+        return port == 0 ? start(options) : start(RedisBinary.chosen(), port, options);
+    }
+
+    /**
+     * Starts a chosen program at a chosen port, and waits until it accepts connections.
+     *
+     * @param binary the program
+     * @param port the port
+     * @param options as on the command line of {@code redis-server}; options of the log have no effect
+     * @return the running server
+     * @throws IOException when it does not start; a {@link BindException} when the port is taken
+     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     */
+    public static LocalRedis start(RedisBinary binary, int port, String... options)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(binary.path().toString()));
         command.addAll(List.of("--port", "" + port, "--bind", HOST, "--save", "", "--appendonly", "no"));
         command.addAll(List.of(options));
         command.addAll(List.of("--daemonize", "no", "--logfile", "", "--loglevel", "notice"));

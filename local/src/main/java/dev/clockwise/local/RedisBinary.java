@@ -65,6 +65,17 @@ public record RedisBinary(Path path, String product, String version) {
                         unfit);
             }
         }
+        return bundled();
+    }
+
+    /**
+     * The bundled Redis 6.2, unpacked anew.
+     *
+     * @return the program
+     * @throws IOException when it does not run here
+     * @throws InterruptedException when the calling thread is interrupted
+     */
+    public static RedisBinary bundled() throws IOException, InterruptedException {
         return unpack(bundledFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
     }
 
@@ -118,7 +129,15 @@ public record RedisBinary(Path path, String product, String version) {
                 + "): install redis-server or valkey-server, 6.2 or newer");
     }
 
-    private static RedisBinary probe(Path file) throws IOException, InterruptedException {
+    /**
+     * Asks a program for its version.
+     *
+     * @param file the executable file
+     * @return the program
+     * @throws IOException when it is no Redis or Valkey server of 6.2 or newer
+     * @throws InterruptedException when the calling thread is interrupted
+     */
+    public static RedisBinary probe(Path file) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(file.toString(), "--version").redirectErrorStream(true);
         builder.environment().put("LC_ALL", "C");
         Process process = builder.start();

@@ -38,9 +38,14 @@ public final class RedisServer implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static RedisServer start(String... options) throws IOException, InterruptedException {
+        return start(version(), options);
+    }
+
+    /** The same with another program than the {@linkplain #version usual one}. */
+    public static RedisServer start(RedisBinary binary, String... options) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return start(freePort(), options);
+                return start(binary, freePort(), options);
             } catch (BindException takenMeanwhile) {
                 if (attempt == ATTEMPTS) {
                     throw takenMeanwhile;
@@ -59,12 +64,17 @@ public final class RedisServer implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static RedisServer start(int port, String... options) throws IOException, InterruptedException {
+        return start(version(), port == 0 ? freePort() : port, options);
+    }
+
+    private static RedisServer start(RedisBinary binary, int port, String... options)
+            throws IOException, InterruptedException {
         List<String> known = new ArrayList<>(List.of(options));
         int debug = known.indexOf("--enable-debug-command");
-        if (debug >= 0 && !version().isAtLeast(7, 0)) {
+        if (debug >= 0 && !binary.isAtLeast(7, 0)) {
             known.subList(debug, debug + 2).clear();
         }
-        return new RedisServer(LocalRedis.start(port, known.toArray(String[]::new)));
+        return new RedisServer(LocalRedis.start(binary, port, known.toArray(String[]::new)));
     }
 
     /**

@@ -68,12 +68,6 @@ final class MoveText {
                     preflight.sawAll() ? " (counted)" : " (estimated)",
                     ", about " + Wording.bytes(preflight.bytes()) + " of memory. Expect " + range(soonest, latest)
                             + ".");
-            Duration inTurns = preflight.timeInTurns(throttle);
-            if (inTurns.compareTo(latest.plusSeconds(2)) > 0) {
-                terminal.line("With clients, expect " + range(inTurns, inTurns.multipliedBy(2))
-                        + ". The servers share this machine's few cores, so the move rests often.");
-                terminal.line("For full speed add --throttle 1ms. Then clients may wait some milliseconds.");
-            }
             bigKeys(preflight);
         }
         if (preflight.findings().isEmpty()) {

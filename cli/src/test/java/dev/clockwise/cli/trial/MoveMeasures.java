@@ -87,7 +87,7 @@ class MoveMeasures {
         /** To five nodes, and the next time back to four. */
         Timing move(String... options) throws Exception {
             size = size == 4 ? 5 : 4;
-            return Timing.of(site, () -> site.startMove(source, size, options), Stage::follow);
+            return Timing.of(site, () -> follow(site.startMove(source, size, options)));
         }
 
         /** The report comes at the end of the move, and tells how long it took. */
@@ -112,27 +112,30 @@ class MoveMeasures {
     @Test
     void reshard() throws Exception {
         head(
-                "Beside redis-cli --cluster reshard",
+                "Beside Redis Cluster and Valkey",
                 "A fifth node joins four, without clients. Deletes are included. Rounds, in turns and on new servers: "
                         + ROUNDS
-                        + ". Each figure is the median, and the range is behind it. Aim: twice the keys a second of reshard.",
+                        + ". Each figure is the median, and the range is behind it. Aims: twice the rate of reshard, and 0.3 of Valkey's with small keys.",
                 "keys | who | moved | whole command, s | the move itself, s | its keys a second | servers' processor, s"
                         + " | clockwise is so many times as fast: whole | itself");
         for (Strings strings : List.of(MILLION, new Strings(200_000 / SCALE, 16 << 10))) {
             List<Timing> ours = new ArrayList<>();
             List<Timing> usual = new ArrayList<>();
             List<Timing> deep = new ArrayList<>();
+            List<Timing> valkey = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
                 try (Stage stage = new Stage()) {
                     stage.start("file", 1, strings);
                     ours.add(stage.move());
                 }
-                usual.add(Reshard.run(strings, 10));
-                deep.add(Reshard.run(strings, 1000));
+                usual.add(Reshard.byRedisCli(strings, 10));
+                deep.add(Reshard.byRedisCli(strings, 1000));
+                valkey.add(Reshard.byValkey(strings));
             }
             compare(strings, "clockwise move", ours, ours);
             compare(strings, "reshard, pipeline 10 (default)", usual, ours);
             compare(strings, "reshard, pipeline 1,000", deep, ours);
+            compare(strings, "Valkey, CLUSTER MIGRATESLOTS", valkey, ours);
         }
     }
 
@@ -187,106 +190,63 @@ class MoveMeasures {
 
     @Test
     void others() throws Exception {
-        headOfOthers("Commands on other keys", MILLION, "Each first move has a new router and new servers.");
-        for (int round = 1; round <= ROUNDS; round++) {
-            try (Bystander client = new Bystander(MILLION)) {
-                client.sitThrough("first move");
-                if (round == ROUNDS) {
-                    client.sitThrough("second move");
-                    client.sitThrough("`--throttle 1ms`", "--throttle", "1ms");
-                    client.sitThrough("`--throttle 1ms`", "--throttle", "1ms");
-                }
-            }
-        }
-    }
-
-    @Test
-    void small() throws Exception {
-        headOfOthers("Commands on other keys, in small moves", FEW, "One router makes all moves.");
-        try (Bystander client = new Bystander(FEW)) {
-            for (int move = 1; move <= MOVES; move++) {
-                client.sitThrough("move " + move);
-            }
-            client.tellOfAll();
-        }
-    }
-
-    private static void headOfOthers(String title, Strings strings, String routers) {
         head(
-                title,
-                "Keys: " + strings
-                        + ". A client writes a key that stays every millisecond, through one router. Another one does so with"
-                        + " keys that move. " + routers + " Each whole command is followed by as"
-                        + " much time without a move. Quiet seconds are those in which the host took 10 ms at most from this"
-                        + " virtual machine. Waits are in ms. Aim: with the default throttle, p99 rises by 0.5 at most.",
-                "move | nodes | took, s | quiet seconds of it | p50 without | p50 with | p99 without | p99 with"
-                        + " | rise of p99 | in quiet seconds | p99.9 without | p99.9 with");
+                "Light traffic, at the default and with --throttle 1ms",
+                "Keys: " + MILLION
+                        + ". A fifth node joins four. Through one router, a client writes a key that stays every"
+                        + " millisecond, and another a key that moves. Each move is the first of a new router and new servers,"
+                        + " and is followed by as much time without a move. Rounds, in turns: " + ROUNDS
+                        + ". Waits are in ms. Aim: the default takes at most 1.5 times as long.",
+                "throttle | whole command, s | the move itself, s | times as long as with 1ms | p99 without | p99 with"
+                        + " | longest wait without | longest wait, key that stays | longest wait, key that moves");
+        List<Felt> usual = new ArrayList<>();
+        List<Felt> loose = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            usual.add(underLightTraffic());
+            loose.add(underLightTraffic("--throttle", "1ms"));
+        }
+        report("default", usual, loose);
+        report("1ms", loose, loose);
     }
 
-    /** A client of keys that stay, on a stage of its own. It compares each move with as much time without one. */
-    private static final class Bystander implements AutoCloseable {
-        private final Stage stage = new Stage();
-        private final StolenTime stolen = new StolenTime();
-        private final List<Probe.Span> moves = new ArrayList<>();
-        private final List<Probe.Span> calms = new ArrayList<>();
-        private final Probe probe;
-        private final Probe moving;
+    /** What two clients felt of a move, in milliseconds. All but the last figure are of the keys that stay. */
+    private record Felt(
+            Timing move, double calmP99, double p99, double calmLongest, double longest, double longestMoving) {}
 
-        Bystander(Strings strings) throws Exception {
-            try {
-                stage.start("file", 1, strings);
-                stage.runIn();
-                probe = stage.probe(0, strings.writes(stage.site.movingKeys().negate()), 1);
-                moving = stage.probe(0, strings.writes(stage.site.movingKeys()), 1);
-                warmUp();
-                rest(30); // else the first move pays for the router's start
-            } catch (Exception | AssertionError e) {
-                close();
-                throw e;
-            }
+    private static Felt underLightTraffic(String... options) throws Exception {
+        try (Stage stage = new Stage()) {
+            stage.start("file", 1, MILLION);
+            stage.runIn();
+            Probe staying =
+                    stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
+            Probe moving = stage.probe(0, MILLION.writes(stage.site.movingKeys()), 1);
+            warmUp();
+            Timing move = stage.move(options);
+            rest(1); // the servers may still free memory
+            Probe.Span calm = rest(move.whole().seconds() * SCALE);
+            assertThat(staying.errors() + moving.errors()).isZero();
+            return new Felt(
+                    move,
+                    staying.percentileMillis(calm, 99),
+                    staying.percentileMillis(move.whole(), 99),
+                    staying.longestMillis(calm),
+                    staying.longestMillis(move.whole()),
+                    moving.longestMillis(move.whole()));
         }
+    }
 
-        void sitThrough(String name, String... options) throws Exception {
-            Probe.Span move = stage.move(options).whole();
-            rest(1); // the servers may still tidy up
-            Probe.Span calm = rest(move.seconds() * SCALE);
-            moves.add(move);
-            calms.add(calm);
-            tell(name, stage.direction(), List.of(move), List.of(calm));
-            assertThat(probe.errors() + moving.errors()).isZero();
-        }
-
-        void tellOfAll() {
-            tell("all together", "", moves, calms);
-        }
-
-        private void tell(String name, String direction, List<Probe.Span> move, List<Probe.Span> calm) {
-            List<Probe.Span> quietCalm = stolen.quiet(calm);
-            List<Probe.Span> quietMove = stolen.quiet(move);
-            double without = probe.percentileMillis(calm, 99);
-            double with = probe.percentileMillis(move, 99);
-            row(
-                    name,
-                    direction,
-                    move.stream().mapToDouble(Probe.Span::seconds).sum(),
-                    quietMove.stream().mapToDouble(Probe.Span::seconds).sum(),
-                    probe.percentileMillis(calm, 50),
-                    probe.percentileMillis(move, 50),
-                    without,
-                    with,
-                    with - without,
-                    quietMove.isEmpty() || quietCalm.isEmpty()
-                            ? "none"
-                            : cell(probe.percentileMillis(quietMove, 99) - probe.percentileMillis(quietCalm, 99)),
-                    probe.percentileMillis(calm, 99.9),
-                    probe.percentileMillis(move, 99.9));
-        }
-
-        @Override
-        public void close() {
-            stolen.close();
-            stage.close();
-        }
+    private static void report(String throttle, List<Felt> runs, List<Felt> loose) {
+        ToDoubleFunction<Felt> own = run -> run.move().own().seconds();
+        row(
+                throttle,
+                spread(runs, run -> run.move().whole().seconds()),
+                spread(runs, own),
+                median(runs, own) / median(loose, own),
+                spread(runs, Felt::calmP99),
+                spread(runs, Felt::p99),
+                spread(runs, Felt::calmLongest),
+                spread(runs, Felt::longest),
+                spread(runs, Felt::longestMoving));
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Probe implements AutoCloseable {
 
     private static final long PERIOD_NANOS = 1_000_000;
-    private static final int MOST_TURNS = 2_400_000;
+    private static final int MOST_TURNS = 600_000;
 
     private final Socket socket;
     private final List<byte[]> requests = new ArrayList<>();
@@ -70,7 +70,7 @@ final class Probe implements AutoCloseable {
                 // Load catches up, to keep its rate. Single commands do not: the percentile counts those that were due.
                 due = depth > 1 ? due + PERIOD_NANOS : Math.max(due + PERIOD_NANOS, answered[turn]);
             }
-            throw new IOException("a probe runs for 40 minutes at most");
+            throw new IOException("a probe runs for 10 minutes at most");
         } catch (IOException e) {
             failure = e;
         }
@@ -107,9 +107,8 @@ final class Probe implements AutoCloseable {
         return waits(span).max().orElseThrow() / 1e6;
     }
 
-    double percentileMillis(List<Span> spans, double percent) {
-        long[] all = spans.stream()
-                .flatMapToLong(this::waits)
+    double percentileMillis(Span span, double percent) {
+        long[] all = waits(span)
                 .flatMap(wait -> LongStream.iterate(wait, left -> left > 0, left -> left - PERIOD_NANOS))
                 .sorted()
                 .toArray();

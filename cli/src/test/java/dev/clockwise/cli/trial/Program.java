@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** A process that can be started again. Its output and its errors come as one stream of lines. */
 final class Program implements AutoCloseable {
 
-    /** Only what hangs takes so long. A move of a million keys in turns takes up to seven minutes. */
+    /** Only what hangs takes so long.  */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final String END = "(the process has ended)";

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.local.RedisBinary;
+import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.Peer;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Talk;
 import java.io.IOException;
 import java.util.List;
@@ -19,14 +22,10 @@ final class Reshard {
 
     private Reshard() {}
 
-    static Timing run(Strings strings, int pipeline) throws Exception {
+    /** With {@code redis-cli --cluster reshard}. */
+    static Timing byRedisCli(Strings strings, int pipeline) throws Exception {
         try (Site site = new Site()) {
-            List<Integer> ports = site.startServers("--cluster-enabled", "yes");
-            form(ports);
-            for (int server = 0; server < 4; server++) {
-                int owner = server;
-                strings.fill(site.servers.get(server), name -> slot(name) / SHARE == owner);
-            }
+            List<Integer> ports = start(site, RedisServer.version(), strings);
             List<String> command = List.of(
                     Peer.named("redis-cli").require().toString(),
                     "--cluster",
@@ -35,14 +34,54 @@ final class Reshard {
                     "--cluster-from",
                     "all",
                     "--cluster-to",
-                    Replies.flat(ask(ports.get(4), "CLUSTER MYID")).get(0),
+                    id(ports.get(4)),
                     "--cluster-slots",
                     "" + SLOTS / 5,
                     "--cluster-pipeline",
                     "" + pipeline,
                     "--cluster-yes");
-            return Timing.of(site, () -> site.start("reshard", command), Reshard::follow);
+            return Timing.of(site, () -> follow(site.start("reshard", command)));
         }
+    }
+
+    /** With {@code CLUSTER MIGRATESLOTS} of Valkey 9, from all four sources at once. */
+    static Timing byValkey(Strings strings) throws Exception {
+        try (Site site = new Site()) {
+            List<Integer> ports = start(site, OtherServers.valkey(), strings);
+            String target = id(ports.get(4));
+            return Timing.of(site, () -> {
+                long begin = System.nanoTime();
+                for (int server = 0; server < 4; server++) {
+                    int first = server * SHARE;
+                    ask(
+                            ports.get(server),
+                            "CLUSTER MIGRATESLOTS SLOTSRANGE " + first + " " + (first + SHARE / 5 - 1) + " NODE "
+                                    + target);
+                }
+                for (int port : ports.subList(0, 4)) {
+                    Program.until(
+                            "the slots have moved",
+                            () -> Replies.flat(ask(port, "CLUSTER GETSLOTMIGRATIONS"))
+                                    .contains("success"));
+                }
+                return new Probe.Span(begin, System.nanoTime());
+            });
+        }
+    }
+
+    /** A cluster of five, of which four have the slots and the keys. Returns the ports. */
+    private static List<Integer> start(Site site, RedisBinary binary, Strings strings) throws Exception {
+        List<Integer> ports = site.startServers(binary, "--cluster-enabled", "yes");
+        form(ports);
+        for (int server = 0; server < 4; server++) {
+            int owner = server;
+            strings.fill(site.servers.get(server), name -> slot(name) / SHARE == owner);
+        }
+        return ports;
+    }
+
+    private static String id(int port) throws IOException {
+        return Replies.flat(ask(port, "CLUSTER MYID")).get(0);
     }
 
     private static Probe.Span follow(Program reshard) throws InterruptedException {

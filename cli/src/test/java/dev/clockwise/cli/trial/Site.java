@@ -6,6 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.Clockwise;
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.testkit.RedisServer;
@@ -59,9 +60,13 @@ final class Site implements AutoCloseable {
     }
 
     /** Returns their ports. */
-    List<Integer> startServers(String... options) throws IOException, InterruptedException {
+    List<Integer> startServers() throws IOException, InterruptedException {
+        return startServers(RedisServer.version());
+    }
+
+    List<Integer> startServers(RedisBinary binary, String... options) throws IOException, InterruptedException {
         while (servers.size() < 5) {
-            servers.add(own(RedisServer.start(options)));
+            servers.add(own(RedisServer.start(binary, options)));
         }
         return servers.stream().map(RedisServer::port).toList();
     }
@@ -117,9 +122,7 @@ final class Site implements AutoCloseable {
 
     /** Starts {@code clockwise move} to four or five nodes. */
     Program startMove(String source, int size, String... options) throws IOException {
-        String core = System.getProperty("clockwise.moversCore", ""); // bench/move -apart
-        List<String> move = new ArrayList<>(core.isEmpty() ? List.of() : List.of("taskset", "-c", core));
-        move.addAll(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"));
+        List<String> move = new ArrayList<>(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"));
         move.addAll(List.of(options));
         return start(
                 "move",

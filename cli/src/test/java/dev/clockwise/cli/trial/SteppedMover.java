@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Outcome;
@@ -28,9 +27,6 @@ import java.time.Duration;
  */
 final class SteppedMover implements Progress {
 
-    /** It still takes turns on a crowded machine, but larger ones. Else the trial would take an hour. */
-    private static final Throttle BRISK = new Throttle(Duration.ofNanos(900_000), 0, 0);
-
     private final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
 
     private SteppedMover() {}
@@ -48,8 +44,7 @@ final class SteppedMover implements Progress {
         Topology first = source.current().topology();
         Topology four = first.nodes().size() == 4 ? first : first.minus(Site.JOINER);
         Topology five = four.plus(joiner);
-        MoveOptions usual =
-                MoveOptions.of(name).withThrottle(BRISK).withProgress(this).withNodes(nodes -> named(nodes, name));
+        MoveOptions usual = MoveOptions.of(name).withProgress(this).withNodes(nodes -> named(nodes, name));
         while (true) {
             String[] order = nextLine().split(" ", -1);
             MoveOptions options = usual.withPatience(Duration.parse(order[1]));

@@ -15,21 +15,16 @@ import java.util.concurrent.Callable;
  */
 record Timing(long keys, Probe.Span whole, Probe.Span own, double serverSeconds) {
 
-    interface Follower {
-        /** Waits for the end of a command, and tells when the move itself ran. */
-        Probe.Span follow(Program command) throws InterruptedException;
-    }
-
-    /** Runs a command that fills or empties the fifth server. All servers together must keep their number of keys. */
-    static Timing of(Site site, Callable<Program> command, Follower follower) throws Exception {
+    /** Runs a command that fills or empties the fifth server. All servers together must keep their number of keys.
+     * @param command ends when the work is done, and returns when the move itself ran */
+    static Timing of(Site site, Callable<Probe.Span> command) throws Exception {
         long keys = allKeys(site);
         long atFifth = site.keysAt(4);
         double used = serverSeconds(site);
         long start = System.nanoTime();
-        Program program = command.call();
-        Probe.Span own = follower.follow(program);
+        Probe.Span own = command.call();
         Probe.Span whole = new Probe.Span(start, System.nanoTime());
-        assertThat(allKeys(site)).as("keys after %s", program).isEqualTo(keys);
+        assertThat(allKeys(site)).as("keys after %s", site).isEqualTo(keys);
         return new Timing(Math.abs(site.keysAt(4) - atFifth), whole, own, serverSeconds(site) - used);
     }
 

@@ -25,7 +25,7 @@ final class Budget {
     private final long delayNanos;
     private final int usual;
     private final int least;
-    private final int inTurn;
+
     private double size;
     private double aloneNanos = Double.MAX_VALUE;
     private long batches;
@@ -36,7 +36,7 @@ final class Budget {
         this.delayNanos = throttle.delay().toNanos();
         this.usual = micros(throttle);
         this.least = usual / 2;
-        this.inTurn = microsInTurn(throttle);
+
         this.size = usual;
     }
 
@@ -44,16 +44,8 @@ final class Budget {
         return (int) Math.max(RANGE, Math.min(MOST_MICROS, throttle.delay().toNanos() / 1000));
     }
 
-    /** On a crowded machine a command also waits while the mover and the other server work on a batch. So it is small. */
-    static int microsInTurn(Throttle throttle) {
-        return Math.max(1, micros(throttle) / 8);
-    }
-
-    /** Sends a batch of the present size, or a small one in its turn. The result is that of the batch. */
+    /** Sends a batch of the present size. The result is that of the batch. */
     <T> CompletableFuture<T> spend(IntFunction<CompletableFuture<T>> batch) {
-        if (nodes.turns().areDueAt(server.line().node())) {
-            return nodes.turns().take(() -> batch.apply(inTurn));
-        }
         batches++;
         if (batches % MEASURE_EACH != 0) {
             return batch.apply(size());

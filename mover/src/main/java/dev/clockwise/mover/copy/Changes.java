@@ -8,7 +8,6 @@ import dev.clockwise.Node;
 import dev.clockwise.mover.line.Line;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
-import dev.clockwise.mover.line.Turns;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,7 +37,6 @@ final class Changes {
             "cmdstat_xautoclaim",
             "cmdstat_xdelex");
 
-    private final Turns turns;
     private final Server tracking;
     private final Predicate<byte[]> moves;
     private final long mostMemory;
@@ -51,7 +49,7 @@ final class Changes {
     private long memory;
 
     Changes(Nodes nodes, Node node, Halt halt, Predicate<byte[]> moves, long mostMemory) {
-        this.turns = nodes.turns();
+
         this.moves = moves;
         this.mostMemory = mostMemory;
         this.tracking = tracking(nodes, node, halt, this::heard);
@@ -93,9 +91,6 @@ final class Changes {
 
     private void charge(Key key) {
         memory += key.memory();
-        if (memory > mostMemory / 8) {
-            turns.end(); // at that speed the list could become full
-        }
         if (memory > mostMemory) {
             tracking.halt()
                     .because(new Stop(

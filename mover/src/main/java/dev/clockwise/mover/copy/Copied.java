@@ -1,6 +1,5 @@
 package dev.clockwise.mover.copy;
 
-import dev.clockwise.mover.line.Turns;
 import java.time.Duration;
 
 /**
@@ -19,20 +18,8 @@ public record Copied(
     private static final long NANOS_PER_KEY = 15_000;
     private static final long NANOS_PER_BYTE = 8;
 
-    /** The work of a server, in the units of a {@link Budget}: a key is read, counted and deleted. */
-    private static final long MICROS_PER_KEY = 6;
-
-    private static final long BYTES_PER_MICRO = 600;
-
     /** A rough time for a move of small keys on a fast network, without a throttle. */
     public static Duration estimate(long keys, long bytes) {
         return Duration.ofNanos(keys * NANOS_PER_KEY + bytes * NANOS_PER_BYTE);
-    }
-
-    /** The same for a move that takes {@link Turns}. {@code scanned} counts the keys that stay too. */
-    public static Duration estimateInTurns(long scanned, long keys, long bytes, Throttle throttle) {
-        long work = scanned + keys * MICROS_PER_KEY + bytes / BYTES_PER_MICRO;
-        return Duration.ofNanos(Turns.REST_NANOS + throttle.delay().toNanos())
-                .multipliedBy(work / Budget.microsInTurn(throttle));
     }
 }

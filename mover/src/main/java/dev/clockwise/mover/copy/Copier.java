@@ -125,7 +125,7 @@ public final class Copier implements AutoCloseable {
      * the budget and a longer hold is accepted. If that does not help either, it fails.
      */
     public CompletableFuture<Void> catchUp() {
-        return urgentStep(() -> {
+        return step(() -> {
             doubtedStreams = 0;
             return atSources(source -> source.completeList().thenAccept(streams -> doubtedStreams += streams))
                     .thenCompose(complete -> rounds(Long.MAX_VALUE, 0));
@@ -170,7 +170,7 @@ public final class Copier implements AutoCloseable {
 
     /** Copies the big keys that have changed. It tries again for a short while, because routers need time to pause them. */
     public CompletableFuture<Void> copyBig() {
-        return urgentStep(() -> atSources(source -> copyBigAt(source, TRIES_IN_PAUSE)));
+        return step(() -> atSources(source -> copyBigAt(source, TRIES_IN_PAUSE)));
     }
 
     private CompletableFuture<Void> copyBigAt(Source source, int tries) {
@@ -239,7 +239,7 @@ public final class Copier implements AutoCloseable {
      * @return whether the copy is complete; false if big keys have changed and need a pause first
      */
     public CompletableFuture<Boolean> finish() {
-        return urgentStep(() -> {
+        return step(() -> {
             hurry(HURRY_MICROS);
             sources.values().forEach(Source::sampleAnew);
             return atSources(source -> source.completeList().thenCompose(complete -> source.copyChanged()))
@@ -276,14 +276,6 @@ public final class Copier implements AutoCloseable {
     public Optional<List<byte[]>> keysAt(Node source) {
         return Optional.ofNullable(sources.get(MovingKeys.server(source)))
                 .flatMap(found -> found.ledger().all());
-    }
-
-    /** A step that races with clients, or that they wait for. It takes no turns. */
-    private <T> CompletableFuture<T> urgentStep(Supplier<CompletableFuture<T>> work) {
-        return step(() -> {
-            nodes.turns().end();
-            return work.get();
-        });
     }
 
     private <T> CompletableFuture<T> step(Supplier<CompletableFuture<T>> work) {

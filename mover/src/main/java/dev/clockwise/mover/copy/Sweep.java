@@ -68,7 +68,7 @@ public final class Sweep {
                 () -> budget.spend(micros -> unlink(keys, micros)).thenCompose(sent -> pace.after(sent, 0)));
     }
 
-    /** The keys are judged now, because the batch may have waited for its turn. The result is the number that was sent. */
+    /** Sends one batch, and returns its number of keys. */
     private CompletableFuture<Integer> unlink(Iterator<byte[]> keys, int micros) {
         progress.accept(0);
         int most = pace.allow(1 + micros / MICROS_PER_KEY);

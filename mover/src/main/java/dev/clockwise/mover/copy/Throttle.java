@@ -21,9 +21,4 @@ public record Throttle(Duration delay, long keysPerSecond, long bytesPerSecond) 
                     + ", " + keysPerSecond + " and " + bytesPerSecond);
         }
     }
-
-    /** Whether a move takes turns on a crowded machine. A delay of 1 ms or more means full speed. */
-    public boolean takesTurns() {
-        return delay.toMillis() == 0;
-    }
 }

@@ -71,12 +71,7 @@ public final class Line {
             CompletableFuture<Value> reply = new CompletableFuture<>();
             open.send(new OwnCall(
                     RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(),
-                    bytes -> {
-                        nodes.turns().giveWay();
-                        Value value = ValueParser.parse(bytes);
-                        nodes.turns().giveWay();
-                        reply.complete(value);
-                    },
+                    bytes -> reply.complete(ValueParser.parse(bytes)),
                     failure -> {
                         if (!open.isClosed()) {
                             nodes.loop().execute(open::abort);

@@ -42,7 +42,7 @@ public final class Nodes implements AutoCloseable {
     private final BiFunction<Node, RedisProtocol, NodeConnection> connector;
     private final Runnable afterClose;
     private final List<NodeConnection> connections = new ArrayList<>();
-    private final Turns turns = new Turns(this);
+
     private boolean closed;
 
     Nodes(EventLoop loop, BiFunction<Node, RedisProtocol, NodeConnection> connector, Runnable afterClose) {
@@ -118,11 +118,6 @@ public final class Nodes implements AutoCloseable {
     /** The event loop of all lines. */
     public ScheduledExecutorService loop() {
         return loop;
-    }
-
-    /** The turns that the batches of all lines take. */
-    public Turns turns() {
-        return turns;
     }
 
     /** The clock of that loop. */

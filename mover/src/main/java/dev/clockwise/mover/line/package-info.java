@@ -1,7 +1,7 @@
 /**
  * The only door to the router's connections. {@code Nodes} opens them under one version. A {@code Line} is one connection
  * and gives futures. A {@code Visit} is a line that waits. {@code Stop} says why work at a node ends.
- * {@code Turns} leaves cores to the clients of a crowded machine. {@code RunningRouter} tells what a router in this process serves.
+ * {@code RunningRouter} tells what a router in this process serves.
  */
 @NullMarked
 package dev.clockwise.mover.line;

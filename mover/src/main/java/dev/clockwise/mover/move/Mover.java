@@ -29,7 +29,7 @@ public final class Mover implements AutoCloseable {
     private final Waits waits;
     private @Nullable EventLoops own;
 
-    /** A mover in an environment that stays the caller's. Its first loop sleeps between turns, so no router should use it. */
+    /** A mover in an environment that stays the caller's.  */
     public Mover(TopologySource source, MoveOptions options, Environment environment, Waiting waiting) {
         this.source = source;
         this.options = options;

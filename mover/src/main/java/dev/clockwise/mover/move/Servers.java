@@ -8,7 +8,6 @@ import dev.clockwise.mover.line.Line;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Sides;
 import dev.clockwise.mover.line.Stop;
-import dev.clockwise.mover.line.Turns;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import java.util.LinkedHashMap;
@@ -36,9 +35,6 @@ final class Servers implements AutoCloseable {
         this.nodes = job.nodesUnder(under);
         this.sides = sides;
         sides.all().forEach(node -> lines.put(MovingKeys.server(node), nodes.line(node)));
-        if (job.options().throttle().takesTurns() && Turns.isCrowded(sides.all())) {
-            nodes.turns().watch(all());
-        }
     }
 
     Sides sides() {

@@ -8,7 +8,6 @@ import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Sides;
 import dev.clockwise.mover.line.Stop;
-import dev.clockwise.mover.line.Turns;
 import dev.clockwise.mover.line.Visit;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
@@ -41,17 +40,8 @@ import java.util.stream.Stream;
  * @param sawAll whether every key was seen; else {@code keys} is an estimate, and there may be more big keys
  * @param bigKeys the big keys that move, the slowest first
  * @param findings the heaviest first
- * @param scanned the scans of a move will read so many keys
- * @param crowded whether the servers on this machine leave too few cores; see {@link Turns}
  */
-public record Preflight(
-        long keys,
-        long bytes,
-        boolean sawAll,
-        List<BigKey> bigKeys,
-        List<Finding> findings,
-        long scanned,
-        boolean crowded) {
+public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings) {
 
     /** A server that one of so many last versions names may hold leftovers of a move. */
     private static final int RECENT = 4;
@@ -86,7 +76,7 @@ public record Preflight(
             });
         }
         if (surveys.size() < sides.all().size()) {
-            return new Preflight(0, 0, false, List.of(), List.of(), 0, false).with(findings);
+            return new Preflight(0, 0, false, List.of(), List.of()).with(findings);
         }
         Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<Survey> givers = sides.givers().stream().map(survey).toList();
@@ -98,12 +88,12 @@ public record Preflight(
                         node -> wasOurs(node, source, present),
                         () -> whyOnlyCopies(source, present, sides.takers(), options))
                 .run());
-        return cost(givers, takers, sides).with(findings);
+        return cost(givers, sides.takers()).with(findings);
     }
 
-    private static Preflight cost(List<Survey> giving, List<Survey> taking, Sides sides) {
+    private static Preflight cost(List<Survey> giving, List<Node> takers) {
         List<KeySample> samples = giving.stream().map(Survey::keys).toList();
-        List<Node> takers = sides.takers();
+
         return new Preflight(
                 samples.stream()
                         .flatMapToLong(sample -> takers.stream().mapToLong(sample::keysTo))
@@ -116,13 +106,7 @@ public record Preflight(
                         .flatMap(sample -> sample.big().stream())
                         .sorted(Comparator.comparing(BigKey::copyTime).reversed())
                         .toList(),
-                List.of(),
-                keysAt(giving) + 2 * keysAt(taking), // a taker is cleaned, and later counted
-                Turns.isCrowded(sides.all()));
-    }
-
-    private static long keysAt(List<Survey> servers) {
-        return servers.stream().mapToLong(server -> server.number("db0")).sum();
+                List.of());
     }
 
     /** A member of a cluster does not even let the greeting read the fence. */
@@ -256,9 +240,7 @@ public record Preflight(
                         .sorted(Comparator.comparing(Finding::level)
                                 .thenComparing(Finding::name)
                                 .thenComparing(Finding::text))
-                        .toList(),
-                scanned,
-                crowded);
+                        .toList());
     }
 
     /** Whether a finding has this level. */
@@ -271,13 +253,6 @@ public record Preflight(
         Duration free = bigKeys.stream().map(BigKey::copyTime).reduce(Copied.estimate(keys, bytes), Duration::plus);
         return Collections.max(
                 List.of(free, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
-    }
-
-    /** The rough time of a whole move in turns; zero if this move takes no turns. */
-    public Duration timeInTurns(Throttle throttle) {
-        return crowded && throttle.takesTurns()
-                ? Copied.estimateInTurns(scanned, keys, bytes, throttle)
-                : Duration.ZERO;
     }
 
     /** So long the deletes take at least. Only a rate of keys limits them. */

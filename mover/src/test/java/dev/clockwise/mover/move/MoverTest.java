@@ -10,15 +10,12 @@ import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.line.Nodes;
-import dev.clockwise.mover.line.Sides;
-import dev.clockwise.mover.line.Turns;
 import dev.clockwise.mover.move.Outcome.End;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.router.Router;
-import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
@@ -53,7 +50,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -172,32 +168,6 @@ class MoverTest {
         assertThat(ask(c, "HLEN " + big)).isEqualTo(":50001\r\n");
 
         underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEnds(End.MOVED, move(two)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {999, 1_000})
-    void onACrowdedMachineItTakesTurnsUnlessAMillisecondIsAllowed(int micros) {
-        Sides sides = Sides.of(MovingKeys.of(two, three));
-        MoveOptions options = MoveOptions.of("move")
-                .withNodes(MoverTest::patient)
-                .withThrottle(new Throttle(Duration.ofNanos(1_000L * micros), 0, 0));
-        try (EventLoops loops = EventLoops.start("turns", 1);
-                Servers lines = new Servers(
-                        Job.of(source, loops, options, new Waits(loops, CompletableFuture::join)),
-                        source.current(),
-                        sides)) {
-            Nodes nodes = lines.nodes();
-            Supplier<Boolean> due = () -> nodes.inLoop(() ->
-                            CompletableFuture.completedFuture(nodes.turns().areDueAt(a)))
-                    .join();
-            boolean expected = micros < 1_000 && Turns.isCrowded(sides.all());
-            for (int looks = 0; !due.get() && (expected || looks < 20); looks++) {
-                assertThat(looks).isLessThan(1_000);
-                ask(a, "GET k1");
-                nodes.pause(50_000_000).join();
-            }
-            assertThat(due.get()).isEqualTo(expected);
-        }
     }
 
     @Test
