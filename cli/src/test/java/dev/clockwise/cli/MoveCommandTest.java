@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The verb {@code move} on two servers without routers. At first the node "a" has the first server, and 100 keys. */
 @Timeout(120)
@@ -110,6 +112,31 @@ class MoveCommandTest {
         assertThat(run(0, "topology history").text()).contains("state: holding", "the move has switched");
         run(0, "plan --zone a=east --apply");
         assertThat(run(2, "move --reverse --yes").err()).contains("has changed since the last move");
+    }
+
+    /** The fence shows that the mover was killed after its switch, before it had deleted the originals. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--reverse", "--remove b"})
+    void aRerunFinishesTheCleanupAndStops(String change) throws Exception {
+        run(0, "move --yes --add b --address b=redis://127.0.0.1:" + second.port());
+        String key = ask(second, "KEYS k*").lines().toList().get(2);
+        run(0, "move --yes " + change);
+        Revision switched = TopologyDocument.readRevision(file);
+        ask(second, "SET " + key + " original");
+        fence(second, switched.version() - 1);
+
+        assertThat(run(1, "move " + change).err()).contains("add --yes");
+        assertThat(run(0, "move " + change + " --throttle 1ms --yes").text()).contains("Deleted 1 leftover key.");
+
+        assertThat(TopologyDocument.readRevision(file)).isEqualTo(switched);
+        assertThat(ask(second, "KEYS k*")).startsWith("*0");
+    }
+
+    @Test
+    void aMoveThatWasKilledAfterItsSwitchCanBeReversed() throws Exception {
+        run(0, "move --yes " + replace);
+        fence(first, TopologyDocument.readRevision(file).version() - 1);
+        assertThat(run(0, "move --yes --reverse").text()).contains("Moved 100 keys");
     }
 
     @Test

@@ -6,6 +6,9 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Served;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
@@ -19,6 +22,10 @@ import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -261,6 +268,14 @@ class HoldTest extends OnTwoServers {
 
         assertThat(talk.ask("INCR " + moves)).startsWith("-TRYAGAIN");
         assertThat(talk.ask("FLUSHALL")).startsWith("-TRYAGAIN");
+        Admin admin = closedLater(Admin.start(AdminOptions.loopback(0), Served.by(List.of(late), "1")));
+        HttpResponse<String> ready = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create(admin.url() + "/ready"))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertThat(ready.statusCode()).isEqualTo(503);
+        assertThat(ready.body()).contains("past its deadline", "move --cancel");
         assertThat(first.ask("GET " + moves)).isEqualTo(NULL);
     }
 

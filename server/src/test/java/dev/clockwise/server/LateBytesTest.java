@@ -108,6 +108,19 @@ class LateBytesTest {
     }
 
     @Test
+    void theServerGetsAnotherAddressMeanwhile() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            List<Talk> old = stranded(fleet, 1);
+            network.become(Fault.DEAF);
+            executeInVain(old);
+            fleet.change(fleet.topology().with(TestFleet.node('a', node.port())));
+            Talk client = client(fleet);
+            await().until(() -> client.ask("SET k new").equals(OK));
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
     void anOpenTransactionOfAnotherEventLoopWaitsToo() throws Exception {
         try (TestFleet fleet = fleet()) {
             List<Talk> old = stranded(fleet, 1);

@@ -286,6 +286,10 @@ public final class TestFleet implements AutoCloseable, FleetEvents {
         Files.writeString(file, document);
     }
 
+    Path file() {
+        return file;
+    }
+
     public Topology topology() {
         return topology;
     }

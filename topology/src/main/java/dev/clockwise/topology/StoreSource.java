@@ -406,6 +406,16 @@ public final class StoreSource implements TopologySource {
     }
 
     @Override
+    public CompletionStage<Boolean> mayPublish() {
+        AtomicBoolean allowed = new AtomicBoolean();
+        return later(() -> {
+                    allowed.set(store.mayReplace());
+                    return current();
+                })
+                .thenApply(asked -> allowed.get());
+    }
+
+    @Override
     public List<HistoryEntry> history(long first, long last) {
         refresh();
         return history.between(first, last, current());

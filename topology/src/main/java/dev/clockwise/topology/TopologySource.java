@@ -6,6 +6,7 @@ import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -76,6 +77,14 @@ public interface TopologySource extends AutoCloseable {
      */
     default CompletionStage<Revision> readNewest() {
         return read();
+    }
+
+    /**
+     * Whether this process has the right to publish. It changes nothing. The stage fails if that is unknown, which is the
+     * default.
+     */
+    default CompletionStage<Boolean> mayPublish() {
+        return CompletableFuture.failedStage(new UnsupportedOperationException(name() + " does not report its rights"));
     }
 
     /** Whether others may publish while this process cannot read the store. That is not so for a file. */

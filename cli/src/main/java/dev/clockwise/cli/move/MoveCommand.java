@@ -17,6 +17,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ServerOrder;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.move.LastMove;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Outcome;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,7 +52,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Changes the Redis nodes under traffic, and takes the keys along.",
             "It shows the plan, checks the servers and asks. Then it copies the keys while their old owners serve, switches all routers at once, and deletes the originals.",
-            "Ctrl-C stops it without harm. If it was killed before its switch, run it again; after it, use --cancel. Without a terminal and without --yes it only shows the plan and the checks."
+            "Ctrl-C stops it without harm. If it was killed, run it again. Without a terminal and without --yes it only shows the plan and the checks."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -93,7 +95,7 @@ public final class MoveCommand implements Callable<Integer> {
     @Option(
             names = "--patience",
             paramLabel = "SECONDS",
-            description = "How long the switch waits for a late router before it shuts it out (default 1).")
+            description = "How long the hold waits for a late router (default 1).")
     private String patience = "1";
 
     @Option(names = "--yes", description = "Do not ask.")
@@ -102,7 +104,7 @@ public final class MoveCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "Go on even if the checks find a risk. With --cancel: also delete the leftovers that were kept in doubt.")
+                    "Go on even if the checks find a risk, or a router must be shut out. With --cancel: also delete the leftovers that were kept in doubt.")
     private boolean force;
 
     @Option(names = "--json", description = "One JSON document, at the end.")
@@ -118,6 +120,7 @@ public final class MoveCommand implements Callable<Integer> {
         MoveOptions options = MoveOptions.of(Publisher.command(spec))
                 .withThrottle(limits.throttle())
                 .withNodes(trust::addTo)
+                .withForce(force)
                 .withPatience(Duration.ofSeconds(Numbers.whole("--patience", patience, 1, 10, "1")));
         TopologyName origin = goal.origin();
         origin.files().stream().filter(Files::exists).forEach(Publisher::requireWritable);
@@ -129,6 +132,10 @@ public final class MoveCommand implements Callable<Integer> {
             }
             Revision present = source.current();
             requireVersionsLeft(present);
+            Optional<LastMove> unfinished = Rerun.unfinished(source, options);
+            if (unfinished.isPresent()) {
+                return finish(origin, source, options, unfinished.get());
+            }
             NamedTopology before = new NamedTopology(origin.toString(), present);
             NamedTopology wanted = goal.after(origin, before, source, terminal);
             TopologyOptions.requireActive(wanted.topology());
@@ -151,6 +158,17 @@ public final class MoveCommand implements Callable<Integer> {
             }
             return run(origin, source, options, mover -> mover.move(present.topology(), after));
         }
+    }
+
+    /** The same command has switched already. To plan it again could undo that, so only its cleanup runs. */
+    private int finish(TopologyName origin, TopologySource source, MoveOptions options, LastMove last) {
+        terminal.tell("this move has switched already, and only its leftover keys remain to be deleted");
+        if (!yes && !(asks() && terminal.confirms("Delete them now?"))) {
+            printJson(origin, "declined");
+            terminal.warn("not finished" + (asks() ? "" : ": add --yes to delete them") + "; nothing was changed");
+            return Exit.FOUND;
+        }
+        return run(origin, source, options, mover -> mover.move(last.before(), last.after()));
     }
 
     /** A move that ran out of versions could not even be cancelled. */

@@ -192,6 +192,11 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     }
 
     @Override
+    public CompletionStage<Boolean> mayPublish() {
+        return file.mayPublish();
+    }
+
+    @Override
     public boolean isRemote() {
         return file.isRemote();
     }

@@ -99,6 +99,10 @@ final class Program implements AutoCloseable {
         return name;
     }
 
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
     boolean hasUnreadLines() {
         return !unread.isEmpty();
     }

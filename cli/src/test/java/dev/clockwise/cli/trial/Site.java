@@ -122,13 +122,15 @@ final class Site implements AutoCloseable {
 
     /** Starts {@code clockwise move} to four or five nodes. */
     Program startMove(String source, int size, String... options) throws IOException {
-        List<String> move = new ArrayList<>(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"));
-        move.addAll(List.of(options));
-        return start(
-                "move",
-                size == 5
-                        ? Program.with(move, "--add", JOINER, "--address", JOINER + "=" + addressOfJoiner())
-                        : Program.with(move, "--remove", JOINER));
+        List<String> change = size == 5
+                ? List.of("--add", JOINER, "--address", JOINER + "=" + addressOfJoiner())
+                : List.of("--remove", JOINER);
+        return startMove(source, Program.with(change, options).toArray(String[]::new));
+    }
+
+    /** Starts {@code clockwise move} with any change. */
+    Program startMove(String source, String... options) throws IOException {
+        return start("move", Program.with(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"), options));
     }
 
     /** The benchmark names the launcher, so that it measures what users run. */

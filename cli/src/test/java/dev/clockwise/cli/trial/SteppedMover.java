@@ -22,7 +22,7 @@ import java.time.Duration;
 /**
  * A process with the real mover, which waits for leave before each step. So a mishap meets exactly that step.
  *
- * <p>It reads {@code NODES PATIENCE} and moves to so many nodes. Before each step it prints {@code step STEP} and reads a
+ * <p>It reads {@code NODES PATIENCE} and moves to so many nodes, by force: routers with a mishap are shut out. Before each step it prints {@code step STEP} and reads a
  * line. At last it prints {@code done} or {@code undone} with the outcome, and reads the next order.
  */
 final class SteppedMover implements Progress {
@@ -44,7 +44,8 @@ final class SteppedMover implements Progress {
         Topology first = source.current().topology();
         Topology four = first.nodes().size() == 4 ? first : first.minus(Site.JOINER);
         Topology five = four.plus(joiner);
-        MoveOptions usual = MoveOptions.of(name).withProgress(this).withNodes(nodes -> named(nodes, name));
+        MoveOptions usual =
+                MoveOptions.of(name).withForce(true).withProgress(this).withNodes(nodes -> named(nodes, name));
         while (true) {
             String[] order = nextLine().split(" ", -1);
             MoveOptions options = usual.withPatience(Duration.parse(order[1]));

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a router serves at a node. It is the name of a connection, so {@code CLIENT LIST} shows it, and it goes when the
@@ -20,15 +21,22 @@ import java.util.regex.Pattern;
  * @param serves the {@linkplain #role role} of this server, {@link #CHANGING} or {@link #UNTOLD}
  * @param standInMillis how long keys live that the router writes at stand-ins; 0 if it does not reroute
  * @param addresses a digest of the hosts and ports of all its nodes
- */
-record Nameplate(String router, String serves, long version, long standInMillis, String addresses) {
+ * @param writesStore whether the router may publish a topology; null if that is unknown */
+record Nameplate(
+        String router,
+        String serves,
+        long version,
+        long standInMillis,
+        String addresses,
+        @Nullable Boolean writesStore) {
     static final String CHANGING = "changing";
 
     /** The router is connected, but it shows no plate. */
     static final String UNTOLD = "";
 
     private static final Pattern NAME = Pattern.compile(
-            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)|,version:(\\d{1,19}))? ");
+            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
+                    + "(?:,store:(\\w+))?|,version:(\\d{1,19}))? ");
 
     /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
     static String role(Topology topology, Node node) {
@@ -54,18 +62,20 @@ record Nameplate(String router, String serves, long version, long standInMillis,
                         name.group(2),
                         Long.parseUnsignedLong(name.group(3)),
                         Long.parseLong(name.group(4)),
-                        name.group(5)));
+                        name.group(5),
+                        name.group(6) == null ? null : name.group(6).equals("writes")));
             } else if (!name.group(1).startsWith(Nodes.MOVER)) {
                 silent.merge(
-                        name.group(1), name.group(6) == null ? 0 : Long.parseUnsignedLong(name.group(6)), Math::max);
+                        name.group(1), name.group(7) == null ? 0 : Long.parseUnsignedLong(name.group(7)), Math::max);
             }
         }
         plates.forEach(plate -> silent.remove(plate.router()));
-        silent.forEach((router, version) -> plates.add(new Nameplate(router, UNTOLD, version, 0, "")));
+        silent.forEach((router, version) -> plates.add(new Nameplate(router, UNTOLD, version, 0, "", null)));
         return plates;
     }
 
     String name() {
-        return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis + ",at:" + addresses;
+        return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis + ",at:" + addresses
+                + (writesStore == null ? "" : writesStore ? ",store:writes" : ",store:reads");
     }
 }

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,11 +36,15 @@ public final class Nameplates implements AutoCloseable {
     /** CLIENT LIST is slow at a node with many clients, so only one node is asked in so many seconds. */
     private static final int LOOK_SECONDS = 10;
 
+    /** The store is asked for the rights of this router so often. While it has not allowed writes, with each look. */
+    private static final int RIGHTS_SECONDS = 60;
+
     private static final int AFTER_HOLD_MILLIS = 20;
 
     private final Disagreements disagreements;
     private long seconds;
     private boolean holds;
+    private @Nullable Boolean writesStore;
     private final RunningRouter router;
     private final long standInMillis;
     private final Map<Node, Shown> shown = new HashMap<>();
@@ -98,6 +104,15 @@ public final class Nameplates implements AutoCloseable {
                     .thenAccept(
                             clients -> disagreements.look(next.getKey(), Nameplate.in(clients.toString()), seconds));
         }
+        if (seconds % (Objects.equals(writesStore, true) ? RIGHTS_SECONDS : LOOK_SECONDS) == 0 && !holds) {
+            CompletionStage<?> unused = router.mayPublish()
+                    .thenAcceptAsync(
+                            allowed -> {
+                                writesStore = allowed;
+                                refresh();
+                            },
+                            router.loop());
+        }
         seconds++;
     }
 
@@ -124,7 +139,8 @@ public final class Nameplates implements AutoCloseable {
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : wanted) {
             String serves = changing ? Nameplate.CHANGING : Nameplate.role(now, node);
-            String name = new Nameplate(router.name(), serves, served.version(), standInMillis, addresses).name();
+            String name = new Nameplate(router.name(), serves, served.version(), standInMillis, addresses, writesStore)
+                    .name();
             Shown old = shown.get(node);
             if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
                 Line line = old == null ? router.nodes().line(node) : old.line();

@@ -54,14 +54,15 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
      * @param nodes it is connected to so many nodes
      * @param version the lowest that it tells; null if it tells none
      * @param state how it stands to the document
-     */
+     * @param writesStore whether it may publish a topology; null if that is unknown */
     public record Seen(
             String name,
             String host,
             Instant since,
             int nodes,
             @Nullable Long version,
-            State state) {
+            State state,
+            @Nullable Boolean writesStore) {
         private Seen with(Seen other, int allNodes) {
             Long lowest = Stream.of(version, other.version)
                     .filter(Objects::nonNull)
@@ -73,7 +74,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
                     since.isBefore(other.since) ? since : other.since,
                     allNodes,
                     lowest,
-                    state.compareTo(other.state) > 0 ? state : other.state);
+                    state.compareTo(other.state) > 0 ? state : other.state,
+                    writesStore == null ? other.writesStore : writesStore);
         }
     }
 
@@ -124,7 +126,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
                         since,
                         1,
                         state == State.UNTOLD ? null : plate.version(),
-                        state);
+                        state,
+                        plate.writesStore());
                 routers.merge(plate.router(), router, (a, b) -> a.with(b, 1));
             }
         }

@@ -91,6 +91,20 @@ final class BigKeys {
         return copyStale(Integer.MAX_VALUE);
     }
 
+    /** Copies those of these keys that are stale or have changed. */
+    CompletableFuture<Void> copyChanged(Set<Key> keys) {
+        return oneByOne(
+                keys,
+                key -> source.shortenList().thenCompose(shortened -> {
+                    Known big = known.get(key);
+                    if (big == null || !source.awaitsCopy(key)) {
+                        return done();
+                    }
+                    stale.add(key);
+                    return copy(key, big);
+                }));
+    }
+
     private CompletableFuture<Void> copyStale(int mostTries) {
         return oneByOne(
                 stale,
@@ -132,7 +146,9 @@ final class BigKeys {
     private CompletableFuture<Void> copyPiece(Pieces pieces, Target target) {
         long before = source.bytes();
         return source.spend(budget, pieces::next)
-                .thenCompose(commands -> hasChanged(pieces.key) ? done() : source.write(target, commands))
+                .thenCompose(commands -> hasChanged(pieces.key)
+                        ? done()
+                        : source.write(target, commands, refused -> target.refuse(refused, pieces.type())))
                 .exceptionallyCompose(problem -> CompletableFuture.failedFuture(pieces.explain(problem)))
                 .thenCompose(written -> source.pay(0, source.bytes() - before));
     }

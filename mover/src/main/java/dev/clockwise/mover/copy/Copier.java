@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Keeps a copy of each moving key at its new server, while clients write at the old one.
@@ -63,6 +64,9 @@ public final class Copier implements AutoCloseable {
     private long told;
     private long nanosPerKey = Copied.estimate(1, 0).toNanos();
     private long doubtedStreams;
+
+    /** The rounds without gain that the last catch-up needed. */
+    private int lastVainRounds;
 
     private volatile Copied progress = new Copied(0, 0, 0, 0, Duration.ZERO, Duration.ZERO, 0);
     private volatile List<BigKey> restless = List.of();
@@ -125,10 +129,19 @@ public final class Copier implements AutoCloseable {
      * the budget and a longer hold is accepted. If that does not help either, it fails.
      */
     public CompletableFuture<Void> catchUp() {
+        return catchUp(0);
+    }
+
+    /** The same for a pause. It starts with the batches and the length of hold at which the last catch-up ended. */
+    public CompletableFuture<Void> catchUpAgain() {
+        return catchUp(lastVainRounds);
+    }
+
+    private CompletableFuture<Void> catchUp(int vainRounds) {
         return step(() -> {
             doubtedStreams = 0;
             return atSources(source -> source.completeList().thenAccept(streams -> doubtedStreams += streams))
-                    .thenCompose(complete -> rounds(Long.MAX_VALUE, 0));
+                    .thenCompose(complete -> rounds(Long.MAX_VALUE, vainRounds));
         });
     }
 
@@ -152,6 +165,7 @@ public final class Copier implements AutoCloseable {
                 .thenCompose(complete -> {
                     long left = waiting();
                     if (left <= FEW || left * nanosPerKey <= SHORT_NANOS << doublings) {
+                        lastVainRounds = vainRounds;
                         return done();
                     }
                     return left < 0.9 * shortestList ? rounds(left, vainRounds) : rounds(shortestList, vainRounds + 1);
@@ -168,20 +182,29 @@ public final class Copier implements AutoCloseable {
         return restless;
     }
 
-    /** Copies the big keys that have changed. It tries again for a short while, because routers need time to pause them. */
-    public CompletableFuture<Void> copyBig() {
-        return step(() -> atSources(source -> copyBigAt(source, TRIES_IN_PAUSE)));
+    /** Copies these big keys and no others. It tries again for a short while, because routers need time to pause them. */
+    public CompletableFuture<Void> copyBig(List<BigKey> paused) {
+        return step(() -> atSources(source -> {
+            Set<Key> keys = paused.stream()
+                    .map(BigKey::key)
+                    .filter(source::gives)
+                    .map(Key::new)
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+            return keys.isEmpty()
+                    ? done()
+                    : source.completeList().thenCompose(complete -> copyBigAt(source, keys, TRIES_IN_PAUSE));
+        }));
     }
 
-    private CompletableFuture<Void> copyBigAt(Source source, int tries) {
-        return source.completeList()
-                .thenCompose(complete -> source.copyChanged())
-                .thenCompose(small -> source.bigKeys().copyAll())
+    private CompletableFuture<Void> copyBigAt(Source source, Set<Key> keys, int tries) {
+        return source.bigKeys()
+                .copyChanged(keys)
                 .thenCompose(big -> source.completeList())
-                .thenCompose(complete ->
-                        tries == 1 || nanosFor(source.bigKeys().waiting()) <= BIG_IN_HOLD_NANOS / sources.size()
-                                ? done()
-                                : nodes.pause(MOMENT_NANOS).thenCompose(later -> copyBigAt(source, tries - 1)));
+                .thenCompose(complete -> tries == 1
+                                || keys.stream()
+                                        .noneMatch(key -> source.bigKeys().isBig(key) && source.awaitsCopy(key))
+                        ? done()
+                        : nodes.pause(MOMENT_NANOS).thenCompose(later -> copyBigAt(source, keys, tries - 1)));
     }
 
     /** Compares while the sources serve: the names of all keys, and the values of a sample. It fails at a difference. */

@@ -19,6 +19,7 @@ abstract class Pieces {
     final Server server;
     final Key key;
     final Digest content = new Digest();
+    private final String type;
     private final long bytesPerElement;
     private boolean more = true;
     private boolean torn;
@@ -26,6 +27,7 @@ abstract class Pieces {
     Pieces(Server server, BigKey size) {
         this.server = server;
         this.key = new Key(size.key());
+        this.type = size.type();
         this.bytesPerElement = size.bytes() / Math.max(1, size.elements());
     }
 
@@ -72,6 +74,10 @@ abstract class Pieces {
         }
         tear();
         return new Value.Nothing();
+    }
+
+    final String type() {
+        return type;
     }
 
     final void tear() {
@@ -171,16 +177,15 @@ abstract class Pieces {
         }
 
         private List<byte[][]> members(List<Value> flat) {
-            List<Value> scoresFirst = new ArrayList<>(flat.size());
+
             for (int i = 0; i < flat.size(); i += 2) {
                 // Versions spell one score differently, and some drop the sign of zero.
                 double score = Double.parseDouble(flat.get(i + 1).toString().replace("inf", "Infinity")) + 0.0;
                 content.add(flat.get(i), Double.doubleToLongBits(score));
-                scoresFirst.add(flat.get(i + 1));
-                scoresFirst.add(flat.get(i));
+
                 rank++;
             }
-            return adding("ZADD", scoresFirst);
+            return adding("ZADD", Elements.scoresFirst(flat));
         }
     }
 

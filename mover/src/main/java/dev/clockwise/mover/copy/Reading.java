@@ -1,6 +1,5 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.Words.bytesOf;
 import static dev.clockwise.mover.copy.Words.listOf;
 import static dev.clockwise.mover.copy.Words.numberOf;
 import static dev.clockwise.mover.copy.Words.word;
@@ -19,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param type as {@code TYPE} tells it, or {@link #GROUPS}
  * @param expiry in milliseconds of the server's clock; negative for none
  * @param value the string, or the {@code DUMP}; empty for an absent or big key
+ * @param elements what {@link Elements} needs, if the key was read by elements
  * @param big its size, if it is big
  */
 @SuppressWarnings("ArrayRecordComponent") // readings are not compared as a whole
@@ -27,6 +27,7 @@ record Reading(
         String type,
         long expiry,
         byte[] value,
+        @Nullable List<Value> elements,
         @Nullable BigKey big) {
     static final String STRING = "string";
     static final String STREAM = "stream";
@@ -38,7 +39,7 @@ record Reading(
     private static final byte[] EMPTY = {};
 
     /**
-     * Arguments: microseconds of work; 1 to read values, else 0; the most elements and the most bytes of a small key.
+     * Arguments: microseconds of work; 0 for no values, 1 for values, 2 for elements where they lose nothing; the most elements and the most bytes of a small key.
      *
      * <p>The reply has one item for each key, until the work is used up. A small string without expiry is only its value.
      * Any other key is {type, expiry, value}. A big key is {type, expiry, elements, bytes, special}.
@@ -51,7 +52,7 @@ record Reading(
     private static final byte[] SCRIPT = word("""
             -- clockwise:read
             local call, out = redis.call, {}
-            local work, values, mostElements, mostBytes = 0 + ARGV[1], ARGV[2] == '1', 0 + ARGV[3], 0 + ARGV[4]
+            local work, values, mostElements, mostBytes = 0 + ARGV[1], ARGV[2] ~= '0', 0 + ARGV[3], 0 + ARGV[4]
             local lengths = {hash = 'HLEN', set = 'SCARD', zset = 'ZCARD', list = 'LLEN', stream = 'XLEN'}
             local since7 = rawget(redis, 'REDIS_VERSION')
             local function special(key)
@@ -68,6 +69,32 @@ record Reading(
                 if unowned > 0 then return 1 end
               end
               return 0
+            end
+            local fieldsExpire = true
+            local function hash(key)
+              local fields, names, expiries = call('HGETALL', key), {}, {}
+              if fieldsExpire and #fields > 0 then
+                for i = 1, #fields, 2 do names[#names + 1] = fields[i] end
+                expiries = redis.pcall('HPEXPIRETIME', key, 'FIELDS', #names, unpack(names))
+                if expiries.err and not expiries.err:find('nknown') then error(expiries) end
+                if expiries.err then fieldsExpire, expiries = false, {} end
+              end
+              return {fields, expiries}
+            end
+            local function stream(key)
+              local parts = {call('XINFO', 'STREAM', key), call('XRANGE', key, '-', '+')}
+              for _, group in ipairs(call('XINFO', 'GROUPS', key)) do
+                local name = group[2]
+                parts[#parts + 1] = {group, call('XINFO', 'CONSUMERS', key, name), call('XPENDING', key, name, '-', '+', 2^30)}
+              end
+              return parts
+            end
+            local function elementsOf(key, kind)
+              if kind == 'list' then return call('LRANGE', key, 0, -1) end
+              if kind == 'set' then return call('SMEMBERS', key) end
+              if kind == 'zset' then return call('ZRANGE', key, 0, -1, 'WITHSCORES') end
+              if kind == 'hash' then return hash(key) end
+              return kind:find('^stream') and special(key) == 0 and stream(key)
             end
             for i, key in ipairs(KEYS) do
               local expiry = call(since7 and 'PEXPIRETIME' or 'PTTL', key)
@@ -89,7 +116,8 @@ record Reading(
                 out[i] = {kind, expiry, elements, bytes, kind:find('^stream') and special(key) or nil}
               else
                 if values and kind ~= 'none' then
-                  value = call(kind == 'string' and 'GET' or 'DUMP', key)
+                  value = ARGV[2] == '2' and elementsOf(key, kind)
+                  if value then work = work - elements else value = call(kind == 'string' and 'GET' or 'DUMP', key) end
                   work = work - bytes / (kind == 'string' and 600 or 200)
                 end
                 out[i] = kind == 'string' and expiry < 0 and value or {kind, expiry, value}
@@ -103,6 +131,11 @@ record Reading(
     /** Reads the first of the keys: as many as fit into the time, and at least one. */
     static CompletableFuture<List<Reading>> values(Server server, List<Key> keys, int micros) {
         return read(server, keys, micros, 1, BigKey.BYTES);
+    }
+
+    /** The same with the elements of collections in place of their {@code DUMP}. */
+    static CompletableFuture<List<Reading>> elements(Server server, List<Key> keys, int micros) {
+        return read(server, keys, micros, 2, BigKey.BYTES);
     }
 
     /** The same without values. */
@@ -129,18 +162,20 @@ record Reading(
 
     private static Reading of(Key key, Value item) {
         if (item instanceof Value.Text text) {
-            return new Reading(key, STRING, -1, text.bytes(), null);
+            return new Reading(key, STRING, -1, text.bytes(), null, null);
         }
         List<Value> parts = listOf(item);
         String type = parts.get(0).toString();
         long expiry = numberOf(parts.get(1));
         if (parts.size() == 3) {
-            return new Reading(key, type, expiry, bytesOf(parts.get(2)), null);
+            return parts.get(2) instanceof Value.Text value
+                    ? new Reading(key, type, expiry, value.bytes(), null, null)
+                    : new Reading(key, type, expiry, EMPTY, listOf(parts.get(2)), null);
         }
         String plainType = type.equals(GROUPS) ? STREAM : type;
         boolean whole = !Pieces.canRead(plainType) || (parts.size() > 4 && numberOf(parts.get(4)) == 1);
         BigKey big = new BigKey(key.bytes(), plainType, numberOf(parts.get(2)), numberOf(parts.get(3)), whole);
-        return new Reading(key, type, expiry, EMPTY, big);
+        return new Reading(key, type, expiry, EMPTY, null, big);
     }
 
     /** At most so many keys can be read in a time. */

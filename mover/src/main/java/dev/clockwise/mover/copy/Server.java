@@ -43,9 +43,6 @@ record Server(Line line, Halt halt) {
         if (error.startsWith("OOM")) {
             return new Stop(this + " is out of memory (OOM): raise its maxmemory, or give it a smaller weight");
         }
-        if (error.contains("DUMP payload version")) {
-            return new Stop(why + "; it needs the Redis version of the old node, or a newer one");
-        }
         return error.startsWith("BUSY ") || error.startsWith("LOADING") ? Stop.doubt(why) : new Stop(why);
     }
 

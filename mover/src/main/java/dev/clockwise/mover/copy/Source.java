@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** A server that gives keys. It has one batch under way, while the targets write the batch before. */
@@ -49,6 +50,10 @@ final class Source {
     private Sample sample = new Sample(SAMPLE);
     private CompletableFuture<Void> writing = done();
     private boolean cache;
+
+    /** Whether a target has refused a DUMP of this server. */
+    private boolean byElements;
+
     private int leastMicros;
     private int lastBatch = 16;
     private long size;
@@ -139,27 +144,30 @@ final class Source {
     }
 
     private CompletableFuture<Void> copyQueue() {
-        return repeatWhile(() -> !queue.isEmpty(), this::copyBatch).thenCompose(over -> writing);
+        return repeatWhile(() -> !queue.isEmpty(), this::copyBatch)
+                .thenCompose(over -> writing)
+                .thenCompose(written -> queue.isEmpty() ? done() : copyQueue()); // refused keys have come back
     }
 
     private CompletableFuture<Void> copyBatch() {
-        return spend(budget, this::strikeAndRead).thenCompose(readings -> {
+        boolean elements = byElements;
+        return spend(budget, micros -> strikeAndRead(micros, elements)).thenCompose(readings -> {
             CompletableFuture<Void> earlier = writing;
             long before = bytes;
-            writing = store(readings);
+            writing = store(readings, elements);
             long sent = bytes - before;
             return earlier.thenCompose(written -> pay(readings.size(), sent));
         });
     }
 
-    private CompletableFuture<List<Reading>> strikeAndRead(int micros) {
+    private CompletableFuture<List<Reading>> strikeAndRead(int micros, boolean elements) {
         List<Key> keys =
                 Reading.first(queue, shared.pace().allow(Math.min(Reading.keysIn(micros), 2 * lastBatch + 16)));
         keys.forEach(changes::strike);
-        return Reading.values(server, keys, micros);
+        return elements ? Reading.elements(server, keys, micros) : Reading.values(server, keys, micros);
     }
 
-    private CompletableFuture<Void> store(List<Reading> readings) {
+    private CompletableFuture<Void> store(List<Reading> readings, boolean elements) {
         lastBatch = readings.size();
         Map<Target, List<Reading>> small = new LinkedHashMap<>();
         List<Key> shrunk = new ArrayList<>();
@@ -181,22 +189,30 @@ final class Source {
         // To overwrite a big copy would block the target. UNLINK frees it in the background.
         return CompletableFuture.allOf(
                 sideBySide(shrunk, key -> target(key).server().ask("UNLINK", key)),
-                sideBySide(
-                        small.entrySet(),
-                        batch -> write(
-                                batch.getKey(),
-                                Target.commands(
-                                        batch.getValue(), clock(batch.getKey()).ahead()))));
+                sideBySide(small.entrySet(), batch -> writeSmall(batch.getKey(), batch.getValue(), elements)));
     }
 
-    CompletableFuture<Void> write(Target target, List<byte[][]> commands) {
+    /** A key whose DUMP is refused is read again, by elements. If that was tried, it has none that can be carried. */
+    private CompletableFuture<Void> writeSmall(Target target, List<Reading> readings, boolean elements) {
+        return write(target, Target.commands(readings, clock(target).ahead()), refused -> {
+            if (elements) {
+                readings.stream()
+                        .filter(each -> each.key().equals(refused))
+                        .forEach(each -> target.refuse(refused, each.type()));
+            }
+            byElements = true;
+            queue.add(refused);
+        });
+    }
+
+    CompletableFuture<Void> write(Target target, List<byte[][]> commands, Consumer<Key> refusedDump) {
         long before = bytes;
         for (byte[][] words : commands) {
             for (byte[] each : words) {
                 bytes += each.length;
             }
         }
-        return target.write(commands, bytes - before);
+        return target.write(commands, bytes - before, refusedDump);
     }
 
     /** Tells of work that was done, and waits for the throttle. */

@@ -2,13 +2,17 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.Steps.sideBySide;
 import static dev.clockwise.mover.copy.Words.command;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.Node;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
+import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** A server that receives keys. All writes go over one line, so two writes of a key keep their order. */
 final class Target {
@@ -18,6 +22,7 @@ final class Target {
     private final Server server;
     private final Server tracking;
     private boolean mayEvict;
+    private boolean before7;
     private long evictedBefore;
     private long evicted;
     private long bytesSinceLook;
@@ -37,7 +42,10 @@ final class Target {
         tracking.keepAlive(nodes);
         mayEvict = fromCaches;
         return tracking.ask("CLIENT", "TRACKING", "ON", "OPTIN")
-                .thenCompose(on -> evictions())
+                .thenCompose(on -> server.section("server"))
+                .thenAccept(
+                        info -> before7 = info.getOrDefault("redis_version", "").startsWith("6."))
+                .thenCompose(known -> evictions())
                 .thenAccept(count -> evictedBefore = count);
     }
 
@@ -50,6 +58,11 @@ final class Target {
             long expiry = each.expiry() < 0 ? 0 : each.expiry() + ahead;
             if (each.isAbsent()) {
                 absent.add(each.key());
+            } else if (each.elements() != null) {
+                commands.addAll(Elements.commands(each.key(), each.type(), each.elements(), ahead));
+                if (expiry != 0) {
+                    commands.add(command("PEXPIREAT", each.key(), expiry));
+                }
             } else if (!each.type().equals(Reading.STRING)) {
                 commands.add(command("RESTORE", each.key(), expiry, each.value(), "REPLACE", "ABSTTL"));
             } else if (expiry != 0) {
@@ -68,14 +81,49 @@ final class Target {
         return commands;
     }
 
-    CompletableFuture<Void> write(List<byte[][]> commands, long bytes) {
-        CompletableFuture<Void> written = sideBySide(commands, server::run);
+    /** {@code refusedDump} gets each key whose {@code RESTORE} this server cannot read. It may throw. */
+    CompletableFuture<Void> write(List<byte[][]> commands, long bytes, Consumer<Key> refusedDump) {
+        CompletableFuture<Void> written =
+                sideBySide(commands, words -> run(before7 ? withoutStreamCounters(words) : words, refusedDump));
         bytesSinceLook += bytes;
         if (bytesSinceLook < BYTES_BETWEEN_LOOKS) {
             return written;
         }
         bytesSinceLook = 0;
         return CompletableFuture.allOf(written, lookForEvictions());
+    }
+
+    private CompletableFuture<Void> run(byte[][] words, Consumer<Key> refusedDump) {
+        return server.send(words).thenAccept(reply -> {
+            if (!(reply instanceof Value.Error error)) {
+                return;
+            }
+            String name = new String(words[0], UTF_8);
+            boolean unknown = error.text().startsWith("ERR unknown command");
+            if (name.equals("RESTORE") && error.text().matches("ERR (DUMP payload version|Bad data format).*")) {
+                refusedDump.accept(new Key(words[1]));
+            } else if (unknown && name.equals("HPEXPIREAT")) {
+                refuse(new Key(words[1]), "hash with fields that expire");
+            } else if (!(unknown && name.equals("XCFGSET"))) { // settings of a feature that this server lacks
+                throw server.refusal(name, error.text());
+            }
+        });
+    }
+
+    /** Streams have these counters since Redis 7.0. */
+    private static byte[][] withoutStreamCounters(byte[][] words) {
+        return switch (new String(words[0], UTF_8)) {
+            case "XSETID" -> Arrays.copyOf(words, 3);
+            case "XGROUP" -> new String(words[1], UTF_8).equals("SETID") ? Arrays.copyOf(words, 5) : words;
+            default -> words;
+        };
+    }
+
+    /** Ends the move for a key that this server takes neither by {@code RESTORE} nor by elements. */
+    void refuse(Key key, String type) {
+        String what = type.startsWith(Reading.STREAM) ? "stream with IDMP or XNACK state" : type;
+        throw new Stop("the key \"" + key + "\" (" + what + ") cannot be carried to " + server
+                + ", which lacks that feature or its format: delete or convert such keys, or use a server that has it");
     }
 
     /** Fails if the server has lost keys by a flush, a restart, or an eviction that is not allowed. */

@@ -10,6 +10,7 @@ import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.topology.document.Revision;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -46,6 +47,11 @@ public final class RunningRouter {
     /** The same with its version. */
     public Revision revision() {
         return fleet.table().revision();
+    }
+
+    /** Whether the router may publish a topology. It fails if that is unknown. */
+    public CompletionStage<Boolean> mayPublish() {
+        return fleet.mayPublish();
     }
 
     /** Whether stand-ins serve for nodes that are down. */

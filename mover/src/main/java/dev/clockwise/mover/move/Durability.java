@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Brings the copy onto the disks of the takers, if a giver has the original on its disk. */
+/** Brings the copy onto the disks of the takers, if a giver may have the original on its disk. */
 final class Durability {
     /** With {@code appendfsync everysec} a write is on the disk after so long. */
     private static final Duration SYNC = Duration.ofSeconds(2);
@@ -23,10 +23,12 @@ final class Durability {
 
     private final Waits waits;
     private final Tally tally;
+    private final boolean forced;
 
     Durability(Job job) {
         this.waits = job.waits();
         this.tally = job.tally();
+        this.forced = job.options().forced();
     }
 
     void ensure(List<Line> givers, List<Line> takers) {
@@ -48,22 +50,31 @@ final class Durability {
         }
     }
 
+    /** A server that refuses to tell may take snapshots. */
     private static CompletableFuture<Kind> kind(Line line) {
-        return line.fields("persistence").thenCompose(fields -> switch (fields.getOrDefault("aof_enabled", "")) {
-            case "1" -> CompletableFuture.completedFuture(Kind.LOG);
-            // A managed server may refuse CONFIG. It refuses BGSAVE then too.
-            case "0" ->
-                line.ask("CONFIG", "GET", "save")
-                        .handle((reply, refused) ->
-                                String.valueOf(reply).matches(".*[0-9].*") ? Kind.SNAPSHOTS : Kind.NONE);
-            default -> CompletableFuture.completedFuture(Kind.NONE);
-        });
+        return line.fields("persistence")
+                .thenCompose(fields -> fields.getOrDefault("aof_enabled", "").equals("1")
+                        ? CompletableFuture.completedFuture(Kind.LOG)
+                        : line.ask("CONFIG", "GET", "save")
+                                .handle((reply, refused) ->
+                                        refused != null || String.valueOf(reply).matches(".*[0-9].*")
+                                                ? Kind.SNAPSHOTS
+                                                : Kind.NONE));
     }
 
     /** A snapshot that runs already does not count: it may lack a part of the copy. */
     private void snapshot(Line taker) {
         byte[] save = "BGSAVE".getBytes(StandardCharsets.UTF_8);
         while (waits.await(taker.send(save)) instanceof Value.Error error) {
+            if (error.text().matches("(NOPERM|ERR unknown command).*")) {
+                String refusal =
+                        "node " + taker.node().quotedId() + " refuses BGSAVE, so the copy may not be on its disk";
+                if (!forced) {
+                    throw new Stop(refusal + ": allow +bgsave, or add --force");
+                }
+                tally.note(refusal);
+                return;
+            }
             if (!error.text().matches(".*(in progress|child process).*")) {
                 throw unsaved(taker, error.text());
             }

@@ -4,6 +4,8 @@ import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import java.time.Duration;
+import java.time.Instant;
 
 /** What all parts of one call of a {@link Mover} share. */
 record Job(
@@ -18,6 +20,11 @@ record Job(
         Tally tally = new Tally(options.progress(), waits);
         return new Job(
                 source, environment, options, waits, tally, new Document(source, options.command(), waits, tally));
+    }
+
+    /** When routers may end a hold or a pause that begins now, for work of this length. */
+    Instant deadlineFor(Duration work) {
+        return waits.now().plusMillis(work.plus(options.longestHold()).toMillis());
     }
 
     Nodes nodesUnder(Revision revision) {

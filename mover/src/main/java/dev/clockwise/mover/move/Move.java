@@ -1,6 +1,5 @@
 package dev.clockwise.mover.move;
 
-import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copied;
 import dev.clockwise.mover.copy.Copier;
 import dev.clockwise.mover.line.Sides;
@@ -9,9 +8,6 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,8 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Move {
     private static final int MOST_HOLDS = 5;
-    private static final int MOST_PAUSES = 10;
-    private static final int LISTED = 5;
+
     private static final Duration BACKOFF = Duration.ofMillis(250);
 
     /** The commands that have waited get the servers first. */
@@ -39,8 +34,7 @@ final class Move {
     private final Seal seal;
     private final Copier copier;
 
-    /** The big keys whose writes wait. */
-    private final List<byte[]> paused = new ArrayList<>();
+    private final BigKeyPauses pauses;
 
     private boolean hasBigKeys;
 
@@ -59,6 +53,7 @@ final class Move {
                 servers.sides().givers(),
                 servers.sides().takers(),
                 job.options().throttle());
+        this.pauses = new BigKeyPauses(job, copier, seal, begun.version(), this::tellOfBigKeys);
     }
 
     /** M1: takes the document over, and then acts under its own version only. Returns after the switch. */
@@ -97,24 +92,44 @@ final class Move {
         rehearseHold();
 
         for (int holds = 1; holds <= MOST_HOLDS; holds++) {
-            catchUp();
-            Duration expected = copier.lastCopyTime();
-            tally.step(Step.HOLD);
-            Revision holding = document.publish(document.own().thenHolding(deadline(expected))); // M5
-            tally.step(Step.SEAL);
-            seal.againstRouters(holding.version(), begun.version()); // M6
-            tally.step(Step.LAST_COPY);
-            CompletableFuture<Boolean> lastCopy = copier.finish(); // M7
-            if (waits.isDoneWithin(lastCopy, expected.plus(graceForLastCopy(holds))) && waits.await(lastCopy)) {
-                tally.step(Step.SWITCH);
-                document.publishSwitch(); // M8. The copier rests, and gets no more work.
+            waits.await(copier.catchUp());
+            pauses.copyRestlessKeys();
+            if (holdAndSwitch(graceForLastCopy(holds))) {
                 secureCopy();
                 return;
             }
-            giveUpHold(lastCopy);
         }
         throw new Stop(
-                "the last changes did not fit into any of " + MOST_HOLDS + " holds: try again with fewer writes");
+                "none of " + MOST_HOLDS + " holds was short enough: try again with fewer writes, or raise --patience");
+    }
+
+    /**
+     * Returns false if the hold was given up. The copy then stays good: tracking goes on, and no plain document lets anybody
+     * remove it.
+     */
+    private boolean holdAndSwitch(Duration grace) {
+        Duration expected = copier.lastCopyTime();
+        tally.step(Step.HOLD);
+        Revision holding = document.publish(document.own().thenHolding(job.deadlineFor(expected))); // M5
+        tally.step(Step.SEAL);
+        if (!seal.againstRouters(holding.version(), begun.version())) { // M6
+            pauses.release();
+            seal.requireRouters(document.own().version());
+            tally.note("a hold was given up, because a router heard of it late: it is tried again");
+            return false;
+        }
+        tally.step(Step.LAST_COPY);
+        CompletableFuture<Boolean> lastCopy = copier.finish(); // M7
+        if (!waits.isDoneWithin(lastCopy, expected.plus(grace)) || !waits.await(lastCopy)) {
+            pauses.release();
+            tally.note("a hold was given up, because the last changes would take too long: it is tried again");
+            waits.await(lastCopy);
+            return false;
+        }
+        servers.announceSwitch(holding.version());
+        tally.step(Step.SWITCH);
+        document.publishSwitch(); // M8. The copier rests, and gets no more work.
+        return true;
     }
 
     /** Deletes at the takers what they are to receive. These are the keys that would leave them on the way back. */
@@ -137,28 +152,6 @@ final class Move {
         seal.prepareHold(begun.version());
         waits.await(copier.catchUp());
         waits.await(copier.finish());
-    }
-
-    /** Copies changes until the rest fits into a short hold. Big keys that keep changing are paused for that. */
-    private void catchUp() {
-        waits.await(copier.catchUp());
-        for (int pauses = 0; !copier.restless().isEmpty(); pauses++) {
-            List<BigKey> restless = copier.restless();
-            if (pauses == MOST_PAUSES) {
-                throw new Stop("the big key " + restless.get(0).name() + " still changes after " + MOST_PAUSES
-                        + " pauses: look for a client that writes it without a router");
-            }
-            Duration time = restless.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus);
-            tellOfBigKeys();
-            tally.note("the writes of big keys that keep changing will wait for about " + Wording.count(time.toMillis())
-                    + " ms: " + Wording.list(restless.stream().map(BigKey::name).toList(), LISTED));
-            tally.step(Step.PAUSE);
-            restless.forEach(big -> paused.add(big.key()));
-            pauseFor(time);
-            seal.awaitHeard(document.own().version(), begun.version());
-            waits.await(copier.copyBig());
-            waits.await(copier.catchUp());
-        }
     }
 
     /** The originals stay if a taker was lost in the switch. And its disk may have only a part of a big key. */
@@ -186,25 +179,9 @@ final class Move {
         });
     }
 
-    private void pauseFor(Duration time) {
-        document.publish(document.own().thenPausing(paused, deadline(time)));
-    }
-
-    private Instant deadline(Duration work) {
-        return waits.now().plusMillis(work.plus(job.options().longestHold()).toMillis());
-    }
-
     /** A quarter of a second by default, and more with each hold. */
     private Duration graceForLastCopy(int holds) {
         return job.options().longestHold().multipliedBy(holds).dividedBy(12);
-    }
-
-    /** The copy stays good: tracking goes on, and no plain document lets anybody remove it. */
-    private void giveUpHold(CompletableFuture<Boolean> lastCopy) {
-        document.publish(document.own().thenCopying(moving.after().topology()));
-        paused.clear();
-        tally.note("a hold was given up, because the last changes would take too long: it is tried again");
-        waits.await(lastCopy);
     }
 
     private void tellAndLookAround() {
@@ -214,14 +191,9 @@ final class Move {
     }
 
     private void lookAround() {
-        Revision own = document.own();
-        document.requireStill(own);
+        document.requireStill(document.own());
         servers.keepAlive();
-        Duration reserve = job.options().longestHold();
-        if (!own.held().isEmpty()
-                && waits.now().plus(reserve.dividedBy(2)).isAfter(own.deadline().orElseThrow())) {
-            pauseFor(reserve);
-        }
+        pauses.renewIfDue();
     }
 
     private void end() {

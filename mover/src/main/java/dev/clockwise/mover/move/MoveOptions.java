@@ -13,33 +13,45 @@ import java.util.function.UnaryOperator;
  * @param nodes changes how nodes are reached
  * @param progress hears how it goes on
  * @param patience so long a hold waits for a late router. The deadline of a hold is three times that, and 3 s at least.
+ * @param forced whether the move goes on if it shuts a router out, or if a target may not save its copy
  */
 public record MoveOptions(
-        String command, Throttle throttle, UnaryOperator<NodeOptions> nodes, Progress progress, Duration patience) {
+        String command,
+        Throttle throttle,
+        UnaryOperator<NodeOptions> nodes,
+        Progress progress,
+        Duration patience,
+        boolean forced) {
 
     /** The default throttle, no listener, and one second of patience. */
     public static MoveOptions of(String command) {
-        return new MoveOptions(command, Throttle.DEFAULT, nodes -> nodes, new Progress() {}, Duration.ofSeconds(1));
+        return new MoveOptions(
+                command, Throttle.DEFAULT, nodes -> nodes, new Progress() {}, Duration.ofSeconds(1), false);
     }
 
     /** These with another throttle. */
     public MoveOptions withThrottle(Throttle other) {
-        return new MoveOptions(command, other, nodes, progress, patience);
+        return new MoveOptions(command, other, nodes, progress, patience, forced);
     }
 
     /** These with another way to reach nodes. */
     public MoveOptions withNodes(UnaryOperator<NodeOptions> other) {
-        return new MoveOptions(command, throttle, other, progress, patience);
+        return new MoveOptions(command, throttle, other, progress, patience, forced);
     }
 
     /** These with another listener. */
     public MoveOptions withProgress(Progress other) {
-        return new MoveOptions(command, throttle, nodes, other, patience);
+        return new MoveOptions(command, throttle, nodes, other, patience, forced);
     }
 
     /** These with another patience. */
     public MoveOptions withPatience(Duration other) {
-        return new MoveOptions(command, throttle, nodes, progress, other);
+        return new MoveOptions(command, throttle, nodes, progress, other, forced);
+    }
+
+    /** These with or without force. */
+    public MoveOptions withForce(boolean other) {
+        return new MoveOptions(command, throttle, nodes, progress, patience, other);
     }
 
     /** After so long any router ends a hold. */

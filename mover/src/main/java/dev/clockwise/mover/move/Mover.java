@@ -2,6 +2,8 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Topology;
 import dev.clockwise.mover.audit.Removal;
+import dev.clockwise.mover.line.Nodes;
+import dev.clockwise.mover.line.Sides;
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.mover.move.Leftovers.Trust;
 import dev.clockwise.mover.move.Outcome.End;
@@ -10,6 +12,7 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -165,10 +168,26 @@ public final class Mover implements AutoCloseable {
         Topology after = moving.after().topology();
         String changed = job.document().changed(found);
         if (!Leftovers.serves(found, before)) {
-            return end(job, End.OVERTAKEN, changed + ", so this move has ended; no key is lost");
+            return end(
+                    job,
+                    End.OVERTAKEN,
+                    changed + ", so this move has ended; no key is lost" + copiesLeft(job, found, moving));
         }
         job.tally().note(changed + ", which cancels the move");
         return end(job, End.CANCELLED, giveUp(job, found, after, tookOver));
+    }
+
+    /** A move to the same topology deletes or replaces the copies. Any other change may leave them. */
+    private static String copiesLeft(Job job, Revision found, MovingKeys moving) {
+        if (!job.tally().hasTouchedServers()
+                || LastMove.same(
+                        found.next().orElse(found.topology()), moving.after().topology())) {
+            return "";
+        }
+        List<String> targets =
+                Sides.of(moving).takers().stream().map(Nodes::place).toList();
+        return ", but its copies may remain at " + Wording.list(targets, 5)
+                + ": when the other change is done, run clockwise audit --remove, and empty a server that is not in the topology";
     }
 
     /** Ends this mover's own move. Gives why leftovers remain, or null. */

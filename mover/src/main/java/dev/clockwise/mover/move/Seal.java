@@ -23,6 +23,8 @@ final class Seal {
             Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,19}) ", Pattern.MULTILINE);
 
     private static final int LISTED = 3;
+    private static final String WHY_BEHIND =
+            "it is suspended, cannot reach the store, or follows another copy of the file";
 
     private final Servers servers;
     private final Document document;
@@ -49,7 +51,8 @@ final class Seal {
     void requireRouters(long begun) {
         require(
                 awaitRouters(
-                        patienceForStart(), routers -> obstacle(routers, begun).isEmpty()),
+                        patienceForStart(),
+                        routers -> obstacle(routers, begun).isEmpty() && mayShutOut(behind(routers, begun))),
                 begun);
     }
 
@@ -61,6 +64,16 @@ final class Seal {
         obstacle(routers, begun).ifPresent(why -> {
             throw Stop.doubt(why);
         });
+        Set<String> late = behind(routers, begun);
+        if (!mayShutOut(late)) {
+            throw new Stop("router " + Wording.list(List.copyOf(late), LISTED) + " has not followed to version " + begun
+                    + " (" + WHY_BEHIND
+                    + "), and the switch would put it out of service: repair or stop it, or add --force");
+        }
+    }
+
+    private boolean mayShutOut(Set<String> routers) {
+        return routers.isEmpty() || options.forced();
     }
 
     /** A router connects to all takers when it hears of a move. Those that have not heard of it are shut out later. */
@@ -94,22 +107,28 @@ final class Seal {
         kill(list(servers.takers()), client -> !client.isRouter() && client.version() < version);
     }
 
-    /** M6. It does not wait for the routers that have not even reached the version {@code begun}. */
-    void againstRouters(long version, long begun) {
-        seal(version, version, begun);
+    /**
+     * M6. It does not wait for the routers that have not even reached the version {@code begun}. Without force, it does
+     * nothing and returns false if a router has not heard of the hold.
+     */
+    boolean againstRouters(long version, long begun) {
+        return seal(version, version, begun);
     }
 
     /** Raises the fences, and ends the connections of routers below {@code version}. */
-    private void seal(long fence, long version, long begun) {
+    private boolean seal(long fence, long version, long begun) {
         long start = waits.nanoTime();
         Predicate<List<Client>> confirmed = routers -> allConfirm(routers, version, begun);
-        awaitRouters(options.patience(), confirmed);
+        if (!mayShutOut(behind(awaitRouters(options.patience(), confirmed), version))) {
+            return false;
+        }
         raiseFences(servers.all(), fence);
         // A new connection may have slipped in before the fence. It gets the rest of the time.
         List<Client> routers = awaitRouters(options.patience().minus(waits.since(start)), confirmed);
         for (String router : kill(routers, client -> client.version() < version)) {
             tally.note("router " + router + " did not confirm the hold in time, so its late connections were closed");
         }
+        return true;
     }
 
     private static boolean allConfirm(List<Client> routers, long version, long begun) {
@@ -138,8 +157,8 @@ final class Seal {
                         && obstacle(routers, begun).isEmpty());
         require(last, begun);
         for (String router : behind(last, begun)) {
-            tally.note("router " + router + " has not followed to version " + begun + ", and is shut out until it does:"
-                    + " it is stopped, cannot reach the store, or follows another copy of the file");
+            tally.note("router " + router + " has not followed to version " + begun
+                    + ", and is shut out until it does: " + WHY_BEHIND);
         }
         seal(begun, 0, begun);
     }

@@ -9,7 +9,9 @@ import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Sides;
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.document.Revision;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One line to each server of a move. They are opened at the beginning and stay open: the fence of the hold lets no new line
@@ -111,6 +114,14 @@ final class Servers implements AutoCloseable {
                     .orElseGet(() -> Sweep.remove(nodes, line, doomed, throttle, deleted));
         });
         job.document().requireStill(under);
+    }
+
+    /** Marks the end of the copy among each server's keyspace notifications. A refusal is ignored: the pre-flight names it. */
+    void announceSwitch(long hold) {
+        byte[][] words = Stream.of("PUBLISH", Notifications.SWITCH_CHANNEL, Long.toString(hold))
+                .map(word -> word.getBytes(StandardCharsets.UTF_8))
+                .toArray(byte[][]::new);
+        job.waits().each(all(), line -> line.send(words));
     }
 
     /** A server may close a connection that is idle. */

@@ -13,9 +13,7 @@ import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -54,10 +52,11 @@ final class Checks {
         List<Survey> all =
                 Stream.concat(givers.stream(), takers.stream()).distinct().toList();
         all.forEach(this::kindOfServer);
-        apart(all);
+
         if (findings.isEmpty()) { // else the rest may only be the effects of a wrong address
             routers(all);
             all.forEach(this::strangers);
+            findings.addAll(Safeguards.check(givers, takers));
             findings.addAll(wholeKeys(givers.stream()
                     .flatMap(giver -> giver.keys().big().stream())
                     .toList()));
@@ -93,11 +92,11 @@ final class Checks {
                     server + " uses " + Wording.list(databases, 16)
                             + ", and only db0 can move: bring those keys to another server first");
         }
-        if (!server.forbidden().isEmpty()) {
+        if (!server.rights().missing().isEmpty()) {
             add(
                     REFUSED,
                     "rights",
-                    server + " forbids " + String.join(", ", server.forbidden())
+                    server + " forbids " + String.join(", ", server.rights().missing())
                             + ": allow that for the user in its address");
         }
     }
@@ -108,20 +107,6 @@ final class Checks {
                 "cluster",
                 "node " + node.quotedId()
                         + " is part of a Redis Cluster, which moves its keys itself: name a plain server");
-    }
-
-    private void apart(List<Survey> all) {
-        Map<String, Survey> byRunId = new HashMap<>();
-        for (Survey server : all) {
-            Survey twin = byRunId.putIfAbsent(server.text("run_id"), server);
-            if (twin != null) {
-                add(
-                        REFUSED,
-                        "same-server",
-                        twin + " and " + server
-                                + " are one server: spell its address in one way; plan --apply changes only an address");
-            }
-        }
     }
 
     private void routers(List<Survey> all) {
@@ -200,17 +185,13 @@ final class Checks {
 
     private void versions(Survey taker) {
         anyGiver(giver -> !taker.reads(giver))
-                .ifPresent(giver -> add(
-                        RISK,
-                        "version",
-                        taker + " is " + taker.version() + " and may not read the DUMP of " + giver.version() + " ("
-                                + giver + "): upgrade it, unless all keys are strings"));
-        anyGiver(giver -> !giver.reads(taker))
-                .ifPresent(giver -> add(
-                        WARNING,
-                        "version",
-                        taker + " is " + taker.version() + ", so only strings may find their way back to "
-                                + giver.version() + " (" + giver + ")"));
+                .ifPresent(
+                        giver -> add(
+                                WARNING,
+                                "version",
+                                taker + " is " + taker.version() + " and may refuse the DUMP of " + giver.version()
+                                        + " (" + giver
+                                        + "): then collections are copied by elements, which is slower, and a key that needs a feature which it lacks cancels the move"));
     }
 
     private void memory(Survey taker) {
@@ -228,6 +209,12 @@ final class Checks {
                     taker + " needs about " + Wording.bytes(needed) + ", and its " + limit + " is "
                             + Wording.bytes(most) + (taker.evicts() ? ", where it evicts keys" : ", where writes fail")
                             + ": give it more memory, or fewer keys");
+        } else if (taker.text("maxmemory").equals("0")) {
+            add(
+                    WARNING,
+                    "memory",
+                    taker + " has no maxmemory, so only its machine or container limits the " + Wording.bytes(needed)
+                            + " that it needs: set maxmemory");
         }
     }
 

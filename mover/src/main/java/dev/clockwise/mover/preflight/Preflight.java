@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -74,8 +75,13 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                     findings.add(noAnswer(node, String.valueOf(e.getMessage())));
                 }
             });
+            if (surveys.size() == sides.all().size()) {
+                findings.addAll(SharedServers.check(nodes, moving, new TreeMap<>(surveys).values()));
+            }
         }
-        if (surveys.size() < sides.all().size()) {
+        // With a wrong address, other findings may only be its effects.
+        if (surveys.size() < sides.all().size()
+                || findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
             return new Preflight(0, 0, false, List.of(), List.of()).with(findings);
         }
         Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));

@@ -2,35 +2,49 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.mover.line.Visit;
+import dev.clockwise.router.route.Notifications;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the commands of a move that a server forbids. It queues them in a transaction and discards that, so none runs. */
-final class Rights {
+/**
+ * The commands of a move that a server forbids. They are queued in a transaction that is discarded, so none runs.
+ *
+ * @param known false if the server refuses the transaction
+ * @param missing the forbidden commands that every move needs
+ * @param maySave whether it allows {@code BGSAVE}
+ * @param mayAnnounce whether it allows the announcement of the switch
+ */
+record Rights(boolean known, List<String> missing, boolean maySave, boolean mayAnnounce) {
 
     private static final String ALL = """
             CLIENT LIST, CLIENT KILL ID 0, CLIENT UNBLOCK 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
             TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, SET k v, DUMP k, UNLINK k""";
-    private static final String TAKERS = ALL + ", MSET k v, RESTORE k 0 v";
+    private static final String TARGETS = ALL + ", MSET k v, RESTORE k 0 v";
 
-    private Rights() {}
-
-    static List<String> missing(Visit visit, boolean takes) {
+    static Rights of(Visit visit, boolean takes) {
         try {
             visit.ask("MULTI");
         } catch (Stop noTransactions) {
-            return List.of(); // The move needs none. It finds a missing right itself, before the switch.
+            return new Rights(false, List.of(), true, true);
         }
         Map<String, CompletableFuture<String>> answers = new LinkedHashMap<>();
-        for (String command : (takes ? TAKERS : ALL).split(",\\s", -1)) {
-            answers.put(
-                    command.replaceFirst(" (ID|OFF|[a-z0]).*", ""),
-                    visit.line().ask(command.split(" ", -1)).handle((queued, problem) -> String.valueOf(problem)));
+        for (String command : (takes ? TARGETS : ALL).split(",\\s", -1)) {
+            answers.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(visit, command));
         }
+        CompletableFuture<String> save = queue(visit, "BGSAVE");
+        CompletableFuture<String> announce = queue(visit, "PUBLISH " + Notifications.SWITCH_CHANNEL + " 0");
         visit.ask("DISCARD");
         answers.values().removeIf(answer -> !answer.join().matches(".*(no permissions to run|unknown command).*"));
-        return List.copyOf(answers.keySet());
+        return new Rights(true, List.copyOf(answers.keySet()), isAllowed(save), isAllowed(announce));
+    }
+
+    private static CompletableFuture<String> queue(Visit visit, String command) {
+        return visit.line().ask(command.split(" ", -1)).handle((queued, problem) -> String.valueOf(problem));
+    }
+
+    private static boolean isAllowed(CompletableFuture<String> answer) {
+        return !answer.join().matches(".*(NOPERM|unknown command).*");
     }
 }

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields those of {@code INFO}
  * @param saves whether it writes its keys to disk; null if it does not tell
- * @param forbidden the commands of a move that it refuses
+ * @param rights the commands of a move that it refuses
  * @param strangers the addresses of clients that use keys and are no routers
  */
 record Survey(
         Node node,
         Map<String, String> fields,
         @Nullable Boolean saves,
-        List<String> forbidden,
+        Rights rights,
         List<Routers.Seen> routers,
         List<String> strangers,
         KeySample keys) {
@@ -37,10 +37,10 @@ record Survey(
 
     static Survey of(Visit visit, Revision present, MovingKeys moving, boolean takes, boolean allKeys) {
         Map<String, String> fields = visit.await("INFO", visit.line().fields("default"));
-        List<String> forbidden = Rights.missing(visit, takes);
+        Rights rights = Rights.of(visit, takes);
         KeySample keys = new KeySample(visit, moving, number(fields, "db0"));
         String clients = "";
-        if (forbidden.isEmpty() && number(fields, "cluster_enabled") == 0) {
+        if (rights.missing().isEmpty() && number(fields, "cluster_enabled") == 0) {
             clients = visit.clients();
             keys.take(number(fields, "used_memory_dataset"), allKeys);
         }
@@ -48,7 +48,7 @@ record Survey(
                 visit.node(),
                 fields,
                 saves(visit, fields),
-                forbidden,
+                rights,
                 List.copyOf(Routers.in(clients, visit.node(), present).values()),
                 strangers(clients),
                 keys);
@@ -87,6 +87,11 @@ record Survey(
         return fields.getOrDefault(field, "");
     }
 
+    /** Whether it writes its keys to disk, or does not tell. */
+    boolean maySave() {
+        return saves == null || saves;
+    }
+
     boolean evicts() {
         return number("maxmemory") > 0 && !text("maxmemory_policy").equals("noeviction");
     }
@@ -116,6 +121,10 @@ record Survey(
 
     @Override
     public String toString() {
+        return name(node);
+    }
+
+    static String name(Node node) {
         return "node " + node.quotedId() + " at " + Nodes.place(node);
     }
 }

@@ -171,7 +171,7 @@ class AuditTest {
     }
 
     private void showPlate(String serves, long standInMillis) {
-        ask("CLIENT SETNAME " + new Nameplate("router/0123abcd", serves, 1, standInMillis, "").name());
+        ask("CLIENT SETNAME " + new Nameplate("router/0123abcd", serves, 1, standInMillis, "", null).name());
     }
 
     private static Audit walk(Topology topology) {

@@ -77,10 +77,10 @@ class DisagreementsTest {
     void anotherEpochIsToldOnceAndOnlyIfItLasts() {
         Disagreements disagreements = new Disagreements("self", log::add);
         List<Nameplate> plates = List.of(
-                new Nameplate("self", "x", 5, 0, ""),
-                new Nameplate("same", "x", 5, 0, ""),
-                new Nameplate("changes", Nameplate.CHANGING, 5, 0, ""),
-                new Nameplate("late", "y", 4, 0, ""));
+                new Nameplate("self", "x", 5, 0, "", null),
+                new Nameplate("same", "x", 5, 0, "", null),
+                new Nameplate("changes", Nameplate.CHANGING, 5, 0, "", null),
+                new Nameplate("late", "y", 4, 0, "", null));
         for (int second = 0; second < 60; second += 10) {
             disagreements.look(Node.of("a"), plates, second);
             assertThat(log).hasSize(second < Disagreements.LONG_SECONDS ? 0 : 1);

@@ -44,7 +44,7 @@ class BigKeysTest extends TwoServers {
         run(atSource, "HDEL h old");
         assertThat(copier.finish().join()).isFalse();
         assertThat(copier.restless()).extracting(BigKey::name).containsExactly("h");
-        copier.copyBig().join();
+        copier.copyBig(copier.restless()).join();
         assertThat(copier.restless()).isEmpty();
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
@@ -222,7 +222,7 @@ class BigKeysTest extends TwoServers {
     private void copyTheRest() {
         copier.compare().join();
         copier.catchUp().join();
-        copier.copyBig().join();
+        copier.copyBig(copier.restless()).join();
         assertThat(copier.finish().join()).isTrue();
     }
 }

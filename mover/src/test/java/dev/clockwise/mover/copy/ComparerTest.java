@@ -67,7 +67,7 @@ class ComparerTest extends TwoServers {
         }
         times(100, "DEL brief#");
         copier.catchUp().join();
-        copier.copyBig().join();
+        copier.copyBig(copier.restless()).join();
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers("stream", "bigstream");
     }

@@ -199,7 +199,7 @@ class CopierTest extends TwoServers {
     @Test
     void anExpiryFollowsTheClockOfTheTarget() {
         assertThat(new ClockGap(-3, 2).ahead()).isZero();
-        Reading reading = new Reading(new Key(word("k")), "string", 100_000, word("v"), null);
+        Reading reading = new Reading(new Key(word("k")), "string", 100_000, word("v"), null, null);
         assertThat(Target.commands(List.of(reading), new ClockGap(-60_002, -60_000).ahead())
                         .get(0))
                 .isDeepEqualTo(command("SET", "k", "v", "PXAT", 40_000));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.mover.line.Nodes;
 import dev.clockwise.mover.line.Stop;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -40,18 +41,28 @@ abstract class TwoServers {
             """;
 
     final RedisServer source = RedisServer.start("--enable-debug-command", "yes");
-    final RedisServer target = RedisServer.start("--enable-debug-command", "yes");
     final Talk atSource = source.connect();
-    final Talk atTarget = target.connect();
     final Node from = Node.of("s").withAddress("127.0.0.1:" + source.port());
-    final Node to = Node.of("t").withAddress("127.0.0.1:" + target.port());
-    final Nodes nodes = Nodes.open(
-            List.of(from, to),
-            1,
-            options -> options.withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1)));
-    final Copier copier = copier(Throttle.DEFAULT, Long.MAX_VALUE);
+    final RedisServer target;
+    final Talk atTarget;
+    final Node to;
+    final Nodes nodes;
+    final Copier copier;
 
-    TwoServers() throws IOException, InterruptedException {}
+    TwoServers() throws IOException, InterruptedException {
+        this(RedisServer.version());
+    }
+
+    TwoServers(RedisBinary binaryOfTarget) throws IOException, InterruptedException {
+        target = RedisServer.start(binaryOfTarget, "--enable-debug-command", "yes");
+        atTarget = target.connect();
+        to = Node.of("t").withAddress("127.0.0.1:" + target.port());
+        nodes = Nodes.open(
+                List.of(from, to),
+                1,
+                options -> options.withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1)));
+        copier = copier(Throttle.DEFAULT, Long.MAX_VALUE);
+    }
 
     @AfterEach
     void stop() throws IOException {

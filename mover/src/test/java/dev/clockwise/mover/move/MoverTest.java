@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -83,6 +84,7 @@ class MoverTest {
     private final List<String> bigKeys = new ArrayList<>();
     private TopologySource source = new FixedTopologySource(two);
     private Duration patience = LONG;
+    private boolean forced;
 
     /** The death of a mover. It publishes nothing more. */
     private static final class Killed extends Error {
@@ -104,7 +106,9 @@ class MoverTest {
         faults.clear();
         bigKeys.clear();
         patience = LONG;
+        forced = false;
         for (Talk talk : talks.values()) {
+            talk.ask("ACL SETUSER default +@all");
             talk.send("CONFIG", "SET", "save", "");
             talk.read();
             talk.ask("CONFIG SET maxmemory 0");
@@ -443,6 +447,7 @@ class MoverTest {
 
     @Test
     void lateRoutersAndMoversAreKilledAndOthersStay() throws IOException {
+        forced = true;
         patience = Duration.ofMillis(10);
         try (Talk stopped = named(0, "stopped/0123abcd,version:0");
                 Talk slow =
@@ -457,6 +462,88 @@ class MoverTest {
             assertThat(earlier.isClosed()).isTrue();
             assertThat(plate.ask("PING") + subscriber.ask("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
         }
+    }
+
+    /** The router hears nothing from the store from this step on. */
+    @ParameterizedTest
+    @EnumSource(names = {"BEGIN", "HOLD"})
+    void aRouterThatIsCutOffFromTheStoreStopsTheMoveAndServesOn(Step step) throws IOException {
+        patience = Duration.ofMillis(300);
+        long heard = source.current().version() + (step == Step.BEGIN ? 0 : 1);
+        try (Router healthy = Router.connect(source, FleetOptions.of(patient(NodeOptions.of("test"))));
+                Talk atSource = named(0, "cut/0123abcd,version:" + heard);
+                Talk atTarget = named(2, "cut/0123abcd,version:" + heard)) {
+            healthy.send(Talk.words("GET k1")).join();
+            Outcome outcome = move(three);
+            assertThat(outcome.end()).isEqualTo(End.FAILED);
+            assertThat(outcome.problem()).contains("cut/0123abcd", "--force");
+            rename(atSource, "gone");
+            rename(atTarget, "gone");
+        }
+        assertServes(two);
+    }
+
+    @Test
+    void theLoserOfTwoMoversNamesItsCopies() {
+        faults.put(Step.HOLD, mover -> {
+            Revision now = source.current();
+            source.propose(now.version(), now.thenCopying(two.minus("b")), "another mover")
+                    .toCompletableFuture()
+                    .join();
+        });
+        Outcome outcome = move(three);
+        assertThat(outcome.end()).isEqualTo(End.OVERTAKEN);
+        assertThat(ask(c, "KEYS k*")).doesNotStartWith("*0");
+        assertThat(outcome.problem()).contains("copies", Nodes.place(c));
+    }
+
+    /** The other source stalls the mover's reads of small keys, and serves again only when the pause is over. */
+    @Test
+    void aBigKeyIsNotPausedForTheCatchUpOfOtherKeys() {
+        String big = unusedKey(a, c);
+        String small = unusedKey(b, c);
+        ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        AtomicReference<Revision> afterPause = new AtomicReference<>();
+        faults.put(Step.PAUSE, mover -> {
+            ask(b, "SET " + small + " changed");
+            ask(b, "CLIENT PAUSE 20000 WRITE");
+            long pause = source.current().version() + 1;
+            TopologySource watched = source;
+            new Thread(() -> {
+                        try {
+                            await().atMost(Duration.ofSeconds(15))
+                                    .until(() -> watched.current().version() > pause
+                                            && watched.current().held().isEmpty());
+                            afterPause.set(watched.current());
+                        } finally {
+                            ask(b, "CLIENT UNPAUSE");
+                        }
+                    })
+                    .start();
+        });
+        assertEnds(End.MOVED, move(three));
+        assertThat(afterPause.get()).extracting(Revision::state).isEqualTo(Revision.State.COPYING);
+        assertThat(ask(c, "GET " + small)).contains("changed");
+    }
+
+    @Test
+    void serversThatHideTheirSettingsSaveTheCopy() throws IOException {
+        useSnapshots();
+        three.nodes().forEach(node -> ask(node, "ACL SETUSER default -config"));
+        faults.put(Step.HOLD, mover -> assertSaved(c));
+        assertEnds(End.MOVED, move(three));
+    }
+
+    @Test
+    void aTargetThatMayNotSaveNeedsForce() throws IOException {
+        useSnapshots();
+        ask(c, "ACL SETUSER default -config -bgsave");
+        assertThat(move(three).problem()).contains("node \"c\"", "+bgsave");
+        assertServes(two);
+        forced = true;
+        assertThat(assertEnds(End.MOVED, move(three)).notes()).anyMatch(note -> note.contains("BGSAVE"));
     }
 
     /** As if BEFORE and AFTER were swapped: the routers serve two nodes, and this document has three. */
@@ -674,6 +761,7 @@ class MoverTest {
                 MoveOptions.of("move")
                         .withProgress(striking)
                         .withPatience(patience)
+                        .withForce(forced)
                         .withNodes(MoverTest::patient))) {
             running.set(mover);
             return work.apply(mover);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,8 @@ class PreflightTest {
     private final List<RedisServer> servers = new ArrayList<>();
 
     private RedisServer server(String... options) throws Exception {
-        servers.add(RedisServer.start(options));
+        servers.add(RedisServer.start(Stream.concat(Stream.of("--maxmemory", "1gb"), Stream.of(options))
+                .toArray(String[]::new)));
         return servers.get(servers.size() - 1);
     }
 
@@ -79,7 +81,7 @@ class PreflightTest {
 
     private static String told(Preflight preflight) {
         return preflight.findings().stream()
-                .filter(finding -> !finding.text().startsWith("no router"))
+                .filter(finding -> !finding.text().startsWith("no router is connected"))
                 .map(finding -> finding.level() + " " + finding.name() + ": " + finding.text())
                 .collect(Collectors.joining("\n"));
     }
@@ -139,6 +141,85 @@ class PreflightTest {
                 .contains("forbids CLIENT KILL, RESTORE:");
         run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
         assertThat(told(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
+    }
+
+    /** A node that neither gives nor takes keys must not share its server either. */
+    @Test
+    void runIdsAreComparedWithEveryNode() throws Exception {
+        RedisServer bystander = server();
+        Node a = Node.of("a").withAddress("127.0.0.1:" + server().port());
+        Node b = Node.of("b").withAddress("127.0.0.1:" + bystander.port());
+        Topology before = Topology.of(a, b);
+        Topology after = before.with(a.withAddress("localhost:" + bystander.port()));
+        TopologySource source = new FixedTopologySource(before);
+        assertThat(told(Preflight.of(source, source.current(), after, false, options -> options)))
+                .startsWith("REFUSED same-server");
+        bystander.close();
+        assertThat(told(Preflight.of(
+                        source,
+                        source.current(),
+                        before.with(a.withAddress("127.0.0.1:" + server().port())),
+                        false,
+                        options -> options)))
+                .startsWith("WARNING unchecked")
+                .contains("node \"b\"")
+                .hasLineCount(1);
+    }
+
+    private RedisServer allowing(String rules, String... options) throws Exception {
+        return server(
+                Stream.concat(Stream.of(options), Stream.of(("--user default on nopass ~* " + rules).split(" ", -1)))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void theDocumentedRightsLeaveNoCheckOut() throws Exception {
+        String manual = Files.readString(Path.of("../docs/moving.md"));
+        String rules = manual.replaceFirst("(?s).*\nACL SETUSER clockwise on >PASSWORD ~\\* ([^\n]+).*", "$1");
+        assertThat(told(check(allowing(rules, "--save", "3600 1"), allowing(rules, "--save", "3600 1"))))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-config, WARNING unchecked, CONFIG GET",
+        "-config -bgsave, RISK persistence, BGSAVE",
+        "-bgsave, RISK persistence, BGSAVE",
+        "-multi, WARNING unchecked, MULTI"
+    })
+    void aCheckThatCannotBeMadeSaysSo(String rules, String finding, String command) throws Exception {
+        assertThat(told(check(server("--save", "3600 1"), allowing("&* +@all " + rules, "--save", "3600 1"))))
+                .startsWith(finding)
+                .contains(command);
+    }
+
+    @Test
+    void aTargetWithoutALimitIsNamed() throws Exception {
+        assertThat(told(check(server(), server("--maxmemory", "0"))))
+                .startsWith("WARNING memory")
+                .contains("no maxmemory");
+    }
+
+    @Test
+    void subscribersNeedTheAnnouncementOfTheSwitch() throws Exception {
+        RedisServer from = allowing("&* +@all -publish");
+        assertThat(told(check(from, server()))).isEmpty();
+        try (Talk subscriber = from.connect()) {
+            subscriber.ask("PSUBSCRIBE *");
+            assertThat(told(check(from, server()))).startsWith("WARNING notifications");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {",store:reads|RISK store", "''|WARNING unchecked", ",store:writes|''"})
+    void someRouterMustBeAbleToEndAHold(String rights, String finding) throws Exception {
+        RedisServer from = server();
+        try (Talk router = from.connect()) {
+            router.ask("CLIENT SETNAME r/0123abcd,serves:changing,version:1,stand-in:0,at:0" + rights);
+            assertThat(told(check(from, server())).replaceFirst(":.*", "")).isEqualTo(finding);
+        }
     }
 
     @Test
@@ -206,21 +287,21 @@ class PreflightTest {
     void aRouterThatFollowsSomethingElseIsNamed(long version, String finding) throws Exception {
         RedisServer from = server();
         try (Talk router = from.connect()) {
-            router.ask("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0");
+            router.ask("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0,store:writes");
             assertThat(told(check(from, server()))).startsWith(finding).contains("r/0123abcd");
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "7.0.15, 6.2.11, RISK",
-        "6.2.11, 7.0.15, WARNING",
+        "7.0.15, 6.2.11, WARNING",
+        "6.2.11, 7.0.15, ''",
         "7.0.15, 7.0.1, ''",
-        "7.4.0, 7.2.4/8.0.1, RISK",
-        "7.2.4/9.0.0, 7.4.0, RISK",
+        "7.4.0, 7.2.4/8.0.1, WARNING",
+        "7.2.4/9.0.0, 7.4.0, WARNING",
         "7.0.15, 6.0.9, REFUSED"
     })
-    void dumpsGoOnlyToTheSameOrANewerVersion(String from, String to, String levels) {
+    void aTargetThatMayRefuseTheDumpIsNamed(String from, String to, String levels) {
         Node old = Node.of("a").withAddress("from:1");
         Node heir = old.withAddress("to:1");
         MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(heir));
@@ -248,6 +329,6 @@ class PreflightTest {
         if (version.contains("/")) {
             fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
         }
-        return new Survey(node, fields, null, List.of(), List.of(), List.of(), keys);
+        return new Survey(node, fields, null, new Rights(true, List.of(), true, true), List.of(), List.of(), keys);
     }
 }

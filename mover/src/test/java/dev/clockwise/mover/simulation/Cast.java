@@ -102,21 +102,26 @@ final class Cast {
     private void startMover(String kind, Function<Mover, Outcome> work) {
         Program program = new Program(this, kind + ++programs, 1, store.newest());
         program.step = Step.BEGIN;
-        MoveOptions options = MoveOptions.of(kind).withNodes(program::named).withProgress(new Progress() {
-            @Override
-            public void step(Step step) {
-                world.tell("#", program, "begins", step);
-                program.step = step;
-                traffic.burst();
-                cues.stepping(program);
-                program.await(CompletableFuture.completedFuture(step)); // a stall or a kill strikes here
-            }
+        // Only a forced move shuts out a router, which is what most rules are for.
+        boolean forced = world.chance(80);
+        MoveOptions options = MoveOptions.of(kind)
+                .withForce(forced)
+                .withNodes(program::named)
+                .withProgress(new Progress() {
+                    @Override
+                    public void step(Step step) {
+                        world.tell("#", program, "begins", step);
+                        program.step = step;
+                        traffic.burst();
+                        cues.stepping(program);
+                        program.await(CompletableFuture.completedFuture(step)); // a stall or a kill strikes here
+                    }
 
-            @Override
-            public void note(String line) {
-                world.tell("#", program, "notes:", line);
-            }
-        });
+                    @Override
+                    public void note(String line) {
+                        world.tell("#", program, "notes:", line);
+                    }
+                });
         RunningMover running = new RunningMover(program, new Mover(program.source, options, program, program::await));
         movers.add(running);
         program.end.then(() -> movers.remove(running));

@@ -163,6 +163,14 @@ final class Faults {
         });
     }
 
+    /** Ctrl-Z: the mover reads nothing while clients write. Then it resumes. */
+    void suspendedMover() {
+        cues.at(oneOf(Step.COMPARE, Step.HOLD, Step.LAST_COPY, Step.SWITCH), mover -> {
+            mover.stallUntil(cues.millis(500, 4000));
+            IntStream.range(0, 12).forEach(each -> cues.millis(1, 600).then(traffic::writeAll));
+        });
+    }
+
     /** A write of a mover hangs until the next attempt is nearly over. That attempt is its own, or another mover's. */
     void lateCopy() {
         cues.before((wire, command) -> wire.program.isMover() && command.isWrite(), wire -> {

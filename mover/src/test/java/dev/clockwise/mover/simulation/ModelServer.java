@@ -52,7 +52,13 @@ final class ModelServer {
     String run(Command command) {
         return switch (command.name()) {
             case "PING" -> Resp.PONG;
-            case "INFO" -> Resp.text("run_id:" + runId() + "\r\nrole:master\r\n");
+            case "INFO" ->
+                Resp.text("run_id:" + runId() + "\r\nrole:master\r\ntracking_clients:"
+                        + sessions.stream()
+                                .filter(each -> each.tracking != Session.Tracking.OFF)
+                                .count() + "\r\n");
+            case "CONFIG" -> Resp.texts(List.of("save", ""));
+            case "PUBLISH" -> Resp.number(0);
             case "TIME" ->
                 Resp.texts(List.of(
                         Long.toString(world.nanoTime() / World.SECONDS),

@@ -17,7 +17,8 @@ enum Plot {
     OVERTAKEN_MOVER(Faults::overtakenMover),
     DEAD_MOVER(Faults::deadMover),
     CANCEL(Faults::cancel),
-    UNCLEAR_PUBLISH(Faults::unclearPublish);
+    UNCLEAR_PUBLISH(Faults::unclearPublish),
+    SUSPENDED_MOVER(Faults::suspendedMover);
 
     @SuppressWarnings("ImmutableEnumChecker") // these are methods without state
     final Consumer<Faults> script;

@@ -71,6 +71,10 @@ final class Program implements Environment {
         });
     }
 
+    boolean isStalled() {
+        return !awake.isOpen();
+    }
+
     void stallUntil(Gate gate) {
         world.tell("!", this, "stalls");
         awake = gate;

@@ -38,6 +38,10 @@ final class Session {
     private @Nullable List<Command> transaction;
     private @Nullable Command blocked;
     private long blocks;
+
+    /** What is queued for a stalled program. Each message stands for many writes. */
+    private long queuedBytes;
+
     private boolean resp3;
     private boolean over;
 
@@ -89,7 +93,11 @@ final class Session {
             case "CLIENT SETNAME" -> ok(() -> name = command.word(2));
             case "CLIENT TRACKING" -> ok(() -> tracking = Tracking.valueOf(command.word(3)));
             case "CLIENT INFO" -> list(List.of(this));
-            case "CLIENT LIST" -> list(server.sessions);
+            case "CLIENT LIST" ->
+                list(server.sessions.stream()
+                        .filter(each -> !command.words().contains("ID")
+                                || command.words().contains("" + each.id))
+                        .toList());
             case "CLIENT KILL" -> toEach(other -> other.isMeantBy(command), Session::end);
             case "CLIENT UNBLOCK" ->
                 toEach(
@@ -113,7 +121,8 @@ final class Session {
 
     static String list(List<Session> sessions) {
         return Resp.text(sessions.stream()
-                .map(each -> "id=" + each.id + " addr=" + each.wire + " name=" + each.name + " db=0\n")
+                .map(each -> "id=" + each.id + " addr=" + each.wire + " name=" + each.name + " flags="
+                        + (each.tracking == Tracking.OFF ? "N" : "t") + " omem=" + each.queuedBytes + "\n")
                 .collect(Collectors.joining()));
     }
 
@@ -164,6 +173,7 @@ final class Session {
         if ((key == null ? tracking != Tracking.OFF : tracking == Tracking.BCAST) && sabotage.names(this, key)) {
             String push = ">2\r\n" + Resp.text("invalidate") + (key == null ? "_\r\n" : Resp.texts(List.of(key)));
             world.tell(wire, "is told", push);
+            queuedBytes = wire.program.isStalled() ? queuedBytes + (1 << 20) : 0;
             world.after(key == null ? 0 : 10 * World.MICROS, () -> wire.reply(push));
         }
         if (blocked != null) {

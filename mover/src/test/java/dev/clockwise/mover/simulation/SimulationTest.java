@@ -61,6 +61,19 @@ class SimulationTest {
                 .isTrue();
     }
 
+    @Test
+    @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    void aSuspendedMoverLosesItsTrackingConnection() {
+        assertThat(seedsOf(Plot.SUSPENDED_MOVER).anyMatch(seed -> {
+                    StringBuilder trace = new StringBuilder();
+                    Run.of(seed, null, trace);
+                    return trace.toString()
+                            .lines()
+                            .anyMatch(line -> line.matches(".*router.* CLIENT KILL ID \\d+ ADDR mover.*"));
+                }))
+                .isTrue();
+    }
+
     /** Another JVM has other identity hashes, and another order in {@code Set.of}. */
     @Test
     @Tag("long")

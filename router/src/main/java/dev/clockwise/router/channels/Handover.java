@@ -1,6 +1,7 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Planner;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -34,9 +35,8 @@ final class Handover {
             return false;
         }
         String channel = message.channel(bytes);
-        SubscriberConnection old =
-                hub.feedOf(Planner.channelOwner(before, channel.getBytes(StandardCharsets.ISO_8859_1)));
-        if (old == from || SubscriptionHub.isOfNodes(channel)) {
+        SubscriberConnection old = hub.feedOf(Planner.ownerOf(before, channel.getBytes(StandardCharsets.ISO_8859_1)));
+        if (old == from || Notifications.isChannel(channel)) {
             return false;
         }
         if (heldBytes > MOST_BYTES) {

@@ -2,6 +2,7 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.router.protocol.RedisProtocol;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +39,26 @@ record Message(String word, String name) {
 
     /** The channel on which it was published. After a pattern, that is the third value of the frame. */
     String channel(ByteBuf frame) {
-        if (!word.equals("pmessage")) {
-            return name;
-        }
+        return word.equals("pmessage") ? new String(value(frame, 2), StandardCharsets.ISO_8859_1) : name;
+    }
+
+    /** What was published. */
+    byte[] payload(ByteBuf frame) {
+        return value(frame, word.equals("pmessage") ? 3 : 2);
+    }
+
+    /** A value of a frame that has only blobs, counted from 0. */
+    private static byte[] value(ByteBuf frame, int index) {
         int at = lineEnd(frame, frame.readerIndex()) + 2;
-        at = lineEnd(frame, at) + word.length() + 4;
-        at = lineEnd(frame, at) + name.length() + 4;
-        return frame.toString(lineEnd(frame, at) + 2, blobLength(frame, at), StandardCharsets.ISO_8859_1);
+        for (int i = 0; i < index; i++) {
+            at = lineEnd(frame, at) + blobLength(frame, at) + 4;
+        }
+        return ByteBufUtil.getBytes(frame, lineEnd(frame, at) + 2, blobLength(frame, at));
+    }
+
+    /** Whether it carries what was published on a channel that is no shard channel. */
+    boolean isPublished() {
+        return word.equals("message") || word.equals("pmessage");
     }
 
     /** Where the line that begins here has its end. */

@@ -2,10 +2,12 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.protocol.Ask;
 import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.Notifications;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one connection of an event loop to a node on which messages come for all its clients that listen. It is asked now
@@ -29,6 +32,10 @@ final class SubscriberConnection implements PushListener {
     private final FleetLoop loop;
     private final NodeConnection connection;
     private final Set<Topic> topics = new LinkedHashSet<>();
+
+    /** Null until a topic can carry keyspace notifications. */
+    private @Nullable NotificationFilter notifications;
+
     private boolean over;
 
     SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node) {
@@ -42,6 +49,11 @@ final class SubscriberConnection implements PushListener {
     /** Asks the node for the messages of a topic. The topic hears the answer. */
     CompletableFuture<?> join(Topic topic, Topic.Place place) {
         topics.add(topic);
+        if (notifications == null && topic.isAtEveryNode()) {
+            notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
+            // If this is refused, the filter does without announcements.
+            CompletableFuture<?> unused = Ask.send(connection, "subscribe", Notifications.SWITCH_CHANNEL);
+        }
         return ask(topic.kind().subscribe(), topic).whenComplete((answer, problem) -> {
             if (problem == null) {
                 topic.confirmed(place);
@@ -55,7 +67,11 @@ final class SubscriberConnection implements PushListener {
     /** Asks the node to send no more messages of a topic. */
     CompletableFuture<Value> leave(Topic topic) {
         topics.remove(topic);
-        return ask(topic.kind().unsubscribe(), topic);
+        return notifications != null
+                        && topic.name().equals(Notifications.SWITCH_CHANNEL)
+                        && topic.kind() == Topic.Kind.CHANNEL
+                ? ping()
+                : ask(topic.kind().unsubscribe(), topic);
     }
 
     /** A topic has no messages from here. */
@@ -78,7 +94,7 @@ final class SubscriberConnection implements PushListener {
                 hub.missed(
                         connection.node(),
                         topics.stream().filter(message::wasOf).toList());
-            } else if (message != null) {
+            } else if (message != null && (notifications == null || !notifications.handles(message, bytes))) {
                 hub.received(this, message, bytes);
             }
         } finally {
@@ -90,11 +106,26 @@ final class SubscriberConnection implements PushListener {
     @Override
     public void over(String why) {
         over = true;
+        if (notifications != null) {
+            notifications.close();
+        }
         hub.lost(this, connection.node(), List.copyOf(topics), why);
     }
 
+    /** The loop has a new table. */
+    void changed(RoutingTable now) {
+        if (notifications != null) {
+            notifications.changed(now);
+        }
+    }
+
+    /** Ends the connection, and so closes those who rely on it. */
+    void abort() {
+        connection.abort();
+    }
+
     /** Is done when all has arrived that the node has sent until now. */
-    CompletableFuture<?> ping() {
+    CompletableFuture<Value> ping() {
         return Ask.send(connection, "PING");
     }
 

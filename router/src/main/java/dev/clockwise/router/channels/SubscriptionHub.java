@@ -107,20 +107,11 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     private static List<Node> homes(RoutingTable table, Topic topic) {
-        if (topic.kind() == Topic.Kind.PATTERN || isOfNodes(topic)) {
+        if (topic.isAtEveryNode()) {
             return table.active();
         }
-        Node owner = Planner.channelOwner(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
+        Node owner = Planner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
         return owner.isNone() ? List.of() : List.of(owner);
-    }
-
-    /** Whether nodes send its messages themselves, each those of its own keys. */
-    private static boolean isOfNodes(Topic topic) {
-        return topic.kind() == Topic.Kind.CHANNEL && isOfNodes(topic.name());
-    }
-
-    static boolean isOfNodes(String channel) {
-        return channel.startsWith("__keyspace@") || channel.startsWith("__keyevent@");
     }
 
     private List<Topic> all() {
@@ -159,6 +150,7 @@ public final class SubscriptionHub implements TableWatcher {
     @Override
     public void changed(RoutingTable now) {
         servers.clear();
+        List.copyOf(feeds.values()).forEach(feed -> feed.changed(now));
         boolean wasMoving = moving;
         moving = now.isMoving();
         if (wasMoving && !moving) {

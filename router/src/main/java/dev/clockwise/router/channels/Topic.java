@@ -1,6 +1,7 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.route.Notifications;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,6 +90,11 @@ final class Topic {
     /** Its name, a character for each byte. */
     String name() {
         return name;
+    }
+
+    /** Whether every node may send its messages. Only such a topic can carry keyspace notifications. */
+    boolean isAtEveryNode() {
+        return kind == Kind.PATTERN || (kind == Kind.CHANNEL && Notifications.isChannel(name));
     }
 
     /** Those who listen, in the order in which they came. */

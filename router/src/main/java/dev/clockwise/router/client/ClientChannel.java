@@ -5,7 +5,6 @@ import dev.clockwise.router.node.Outgoing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +33,9 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
     private final Outgoing outgoing;
     private final C session;
     private boolean heard;
+
+    /** Whether the client takes no more replies. What it has sent is still served, as Redis does. */
+    private boolean gone;
 
     /** A client that has just come. {@code open} makes its session, which gives its replies to this. */
     public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, C> open) {
@@ -52,6 +55,7 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
             // Not earlier: a client that leaves in the TLS handshake is closed at once.
             heard = true;
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+            channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
         }
         session.loop().memory().evict();
         session.received((ByteBuf) message);
@@ -70,7 +74,7 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (channel.isWritable()) {
+        if (isWritable()) {
             session.resume();
         } else {
             session.paused();
@@ -79,8 +83,12 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        session.close();
         outgoing.close();
+        if (gone && !session.isClosed()) {
+            session.inputEnded();
+        } else {
+            session.close();
+        }
     }
 
     @Override
@@ -88,17 +96,31 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
         if (!(thrown instanceof IOException)) {
             LOG.error("a fault of the router with client {}", session.id(), thrown);
         }
-        Future<?> unused = context.close();
+        // Redis drops what a blocked client has sent, too.
+        if (!(thrown instanceof IOException)
+                || thrown instanceof SSLException
+                || !heard
+                || session.isClosed()
+                || session.isBlocked()) {
+            abort();
+        } else if (!gone) {
+            gone = true;
+            channel.eventLoop().execute(session::resume);
+        }
     }
 
     @Override
     public void reply(ByteBuf reply) {
-        outgoing.add(reply);
+        if (gone) {
+            reply.release();
+        } else {
+            outgoing.add(reply);
+        }
     }
 
     @Override
     public void message(ByteBuf message) {
-        outgoing.add(message);
+        reply(message);
     }
 
     @Override
@@ -133,12 +155,15 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     @Override
     public void abort() {
+        if (gone) {
+            session.close(); // the channel may be closed already
+        }
         Future<?> unused = channel.close();
     }
 
     @Override
     public boolean isWritable() {
-        return channel.isWritable();
+        return gone || channel.isWritable();
     }
 
     @Override
@@ -150,7 +175,11 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     @Override
     public void close() {
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        if (gone) {
+            abort();
+        } else {
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> abort());
+        }
     }
 
     @Override

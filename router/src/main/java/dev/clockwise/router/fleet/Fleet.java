@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Fleet implements AutoCloseable {
 
     private final FleetOptions options;
+    private final TopologySource source;
     private final Map<EventLoop, FleetLoop> loops = new LinkedHashMap<>();
 
     private final FleetState state;
@@ -55,6 +57,7 @@ public final class Fleet implements AutoCloseable {
             FleetOptions options,
             Readmission readmission) {
         this.options = options;
+        this.source = source;
         Revision first = source.current();
         requireServable(first);
 
@@ -186,6 +189,11 @@ public final class Fleet implements AutoCloseable {
     /** What is known now. */
     public RoutingTable table() {
         return state.table();
+    }
+
+    /** Whether this router may publish a topology, and so can end the hold of a dead mover. */
+    public CompletionStage<Boolean> mayPublish() {
+        return source.mayPublish();
     }
 
     /** Why what the source has now was refused, so that an earlier topology holds; null where it was not. */

@@ -38,7 +38,7 @@ public final class Dialer {
      * What the dialers of one router share.
      *
      * @param source is asked when a node has no fence, or a newer one
-     * @param doubtful by host and port, so it outlasts a node's id and password
+     * @param doubtful by the server's run id, so all addresses of a server share them; by host and port if it hides that
      */
     public record Shared(TopologySource source, Map<String, DoubtfulConnections> doubtful) {
         /** For a router that has no connection yet. */
@@ -61,8 +61,9 @@ public final class Dialer {
         return options.backoffNanos(failures, environment.random());
     }
 
-    DoubtfulConnections doubtful(NodeAddress address) {
-        return shared.doubtful().computeIfAbsent(address.toString(), DoubtfulConnections::new);
+    DoubtfulConnections doubtful(NodeAddress address, String runId) {
+        String server = runId.equals(Greeting.UNKNOWN_RUN) ? address.toString() : runId;
+        return shared.doubtful().computeIfAbsent(server, absent -> new DoubtfulConnections(address.toString()));
     }
 
     Killer killer() {

@@ -9,7 +9,6 @@ final class KillWait {
     private final Traffic traffic;
     private final Killer killer;
     private final NodeProtocol protocol;
-    private final DoubtfulConnections doubtful;
 
     /** The channel that waits for a round of the killer. */
     private @Nullable NodeLink waiting;
@@ -19,7 +18,6 @@ final class KillWait {
         this.traffic = traffic;
         this.killer = dialer.killer();
         this.protocol = connection.protocol();
-        this.doubtful = dialer.doubtful(traffic.errors().address());
     }
 
     boolean isWaiting() {
@@ -27,7 +25,7 @@ final class KillWait {
     }
 
     boolean mustWait() {
-        return isWaiting() || (doubtful.holdUp(connection.id()) && protocol != protocol.control());
+        return isWaiting() || (traffic.doubtful().holdUp(connection.id()) && protocol != protocol.control());
     }
 
     /** Sends the calls that wait, as soon as no late write of another connection can follow them. */
@@ -36,14 +34,14 @@ final class KillWait {
             connection.serve(link);
         } else if (!isWaiting()) {
             waiting = link;
-            CompletableFuture<?> unused = killer.round(connection.node(), protocol, doubtful)
+            CompletableFuture<?> unused = killer.round(connection.node(), protocol, traffic.doubtful())
                     .thenAccept(problem -> afterRound(link, problem));
         }
     }
 
     /** A node at its maxclients takes no fresh connection. Then a shared connection sends the kills itself, one by one. */
     private void afterRound(NodeLink link, @Nullable String problem) {
-        ConnectionId other = doubtful.first(2).stream()
+        ConnectionId other = traffic.doubtful().first(2).stream()
                 .filter(id -> !id.equals(connection.id()))
                 .findFirst()
                 .orElse(null);
@@ -56,7 +54,7 @@ final class KillWait {
         } else {
             traffic.sendAhead(link, protocol.kill(other, dead -> {
                 if (dead) {
-                    doubtful.remove(other);
+                    traffic.doubtful().remove(other);
                     afterRound(link, problem);
                 } else {
                     afterKills(link, problem);

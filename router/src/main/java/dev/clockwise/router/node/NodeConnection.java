@@ -351,6 +351,7 @@ public final class NodeConnection {
 
     /** The channel has passed the fence. */
     void accepted(NodeLink opened) {
+        traffic.reached(runId());
         kills.serveWhenSafe(opened);
     }
 
@@ -422,7 +423,7 @@ public final class NodeConnection {
     public void kill(ConnectionId id) {
         send(protocol.kill(id, dead -> {
             if (!dead && (state != State.READY || calls.hasLate())) {
-                dialer.doubtful(NodeAddress.of(node)).add(id);
+                dialer.doubtful(NodeAddress.of(node), id.runId()).add(id);
             }
         }));
     }

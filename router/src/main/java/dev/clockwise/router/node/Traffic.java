@@ -16,7 +16,9 @@ final class Traffic implements PendingCalls.Listener {
     private final NodeErrors errors;
     private final NodeMeter meter;
     private final PendingCalls calls;
-    private final DoubtfulConnections doubtful;
+
+    /** Those of the server that the last channel has reached. */
+    private DoubtfulConnections doubtful;
 
     /** Counts the large calls without a reply. A shared connection is never evicted. */
     private final Memory.Account account;
@@ -31,7 +33,7 @@ final class Traffic implements PendingCalls.Listener {
         this.errors = new NodeErrors(connection.node(), NodeAddress.of(connection.node()));
         this.meter = dialer.meters().of(connection.node().id());
         this.calls = new PendingCalls(dialer.loop(), this);
-        this.doubtful = dialer.doubtful(errors.address());
+        this.doubtful = dialer.doubtful(errors.address(), Greeting.UNKNOWN_RUN);
         this.account = dialer.memory().open(dialer.loop(), connection.isExclusive() ? connection::abort : null);
     }
 
@@ -41,6 +43,15 @@ final class Traffic implements PendingCalls.Listener {
 
     NodeErrors errors() {
         return errors;
+    }
+
+    DoubtfulConnections doubtful() {
+        return doubtful;
+    }
+
+    /** A new channel has reached the server of this run id. */
+    void reached(String runId) {
+        doubtful = dialer.doubtful(errors.address(), runId);
     }
 
     /** Notes when a call came, and under which version it was routed. */

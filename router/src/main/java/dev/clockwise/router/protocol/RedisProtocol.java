@@ -111,8 +111,8 @@ public enum RedisProtocol implements NodeProtocol {
             greeting.send(call(reply -> refuseIfError(greeting, reply), "HELLO", "3"));
         }
         greeting.send(step(greeting, reply -> {}, "CLIENT", "SETNAME", greeting.name()));
-        greeting.send(step(greeting, reply -> identify(greeting, reply), "CLIENT", "INFO"));
         greeting.send(step(greeting, reply -> noteRun(greeting, reply), "INFO", "server"));
+        greeting.send(step(greeting, reply -> identify(greeting, reply), "CLIENT", "INFO"));
         FenceCheck.obey(greeting);
     }
 
@@ -140,7 +140,7 @@ public enum RedisProtocol implements NodeProtocol {
     private static void identify(Greeting greeting, String reply) {
         Matcher line = CLIENT_INFO.matcher(reply);
         if (line.find()) {
-            greeting.identified(new ConnectionId(Long.parseLong(line.group(1)), line.group(2)));
+            greeting.identified(new ConnectionId(Long.parseLong(line.group(1)), line.group(2), greeting.runId()));
         }
     }
 

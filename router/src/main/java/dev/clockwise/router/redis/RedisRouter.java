@@ -39,6 +39,10 @@ public final class RedisRouter implements AutoCloseable {
         fleet.loops().get(0).watch(scripts);
         fleet.loops().get(0).loop().execute(scripts::start);
         fleet.loops().get(0).watch(standIns.watcherOfMoves(fleet.loops().get(0), fleet.table()));
+        FleetLoop first = fleet.loops().get(0);
+        TrackingGuard guard = new TrackingGuard(first);
+        first.watch(guard);
+        first.loop().execute(() -> guard.changed(first.table()));
     }
 
     /** Makes the part that serves the clients of one event loop. */

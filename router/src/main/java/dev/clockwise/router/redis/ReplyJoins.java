@@ -2,6 +2,7 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Gather;
@@ -42,7 +43,7 @@ final class ReplyJoins {
             case LARGEST -> number(replies, client, Math::max);
             case FIRST, NONE, ANY, CHANCE -> firstGood(replies);
             case CONCAT -> concatenated(replies, client);
-            case UNION -> united(replies, client);
+            case UNION -> united(spec, replies, client);
             case SMALLEST -> smallest(replies, client);
             case SUM_BY_NAME -> summedByName(replies, client);
             case INFO -> info(replies, client);
@@ -136,8 +137,13 @@ final class ReplyJoins {
         return array(all, client);
     }
 
-    private static ByteBuf united(ByteBuf[] replies, RedisClient client) {
+    /** The router's own channel is left out of a list of channels. */
+    private static ByteBuf united(CommandSpec spec, ByteBuf[] replies, RedisClient client) {
         Set<ByteBuffer> seen = new LinkedHashSet<>();
+        if (spec.name().startsWith("pubsub")) {
+            String own = Notifications.SWITCH_CHANNEL;
+            seen.add(StandardCharsets.US_ASCII.encode("$" + own.length() + "\r\n" + own + "\r\n"));
+        }
         List<ByteBuf> all = new ArrayList<>();
         for (ByteBuf reply : replies) {
             for (ByteBuf element : elements(reply)) {

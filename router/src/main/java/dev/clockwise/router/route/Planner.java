@@ -17,6 +17,7 @@ import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -141,9 +142,9 @@ public final class Planner {
         return policy.route(table, owner, key, use) instanceof Route.To to ? to.node() : Node.NONE;
     }
 
-    /** The node of a channel. No policy applies, because the clients of all routers must meet there. */
-    public static Node channelOwner(RoutingTable table, byte[] channel) {
-        return table.placement().owner(channel);
+    /** The owner of a key or a channel. No policy applies, because the clients of all routers must meet there. */
+    public static Node ownerOf(RoutingTable table, byte[] name) {
+        return table.placement().owner(name);
     }
 
     /** Copies of a request's keys, or of its channels. */
@@ -179,7 +180,7 @@ public final class Planner {
     private List<Route.To> routes(RoutingTable table, CommandSpec spec, Request request, KeyPolicy.Use use) {
         findKeys(spec, request);
         if (spec.treatment() == Treatment.CHANNEL) {
-            return List.of(new Route.To(require(channelOwner(table, copy(request, keys.argument(0)))), null));
+            return List.of(new Route.To(require(ownerOf(table, placedName(spec, request))), null));
         }
         if (keys.size() == 0 && spec.isScript()) {
             awaitSwitch(table);
@@ -193,6 +194,16 @@ public final class Planner {
                             : served(policy.route(table, owner, copy(request, keys.argument(i)), use)));
         }
         return routes;
+    }
+
+    /** A message on a notification channel goes to the owner of its key, because subscribers get none from other nodes. */
+    private byte[] placedName(CommandSpec spec, Request request) {
+        byte[] channel = copy(request, keys.argument(0));
+        if (channel.length == 0 || channel[0] != '_' || !spec.name().equals("publish")) {
+            return channel;
+        }
+        byte[] key = Notifications.keyOf(new String(channel, StandardCharsets.ISO_8859_1), () -> copy(request, 2));
+        return key == null ? channel : key;
     }
 
     private static Route.To served(Route route) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether clients should be sent here: each cluster that is asked for accepts them, and can reach a node that owns keys. One
+ * Whether clients should be sent here: each cluster that is asked for accepts them, is not stuck in a hold, and can reach a node that owns keys. One
  * node is enough, for the keys of nodes that are down have no better router, and those of the others would lose theirs.
  */
 final class ReadyPage implements Page {
@@ -31,6 +31,9 @@ final class ReadyPage implements Page {
         String reason() {
             if (cluster.draining().getAsBoolean()) {
                 return "it is draining: clients that are there get their replies, and no others are accepted";
+            }
+            if (cluster.fleet().table().isOverdue()) {
+                return "a move holds keys past its deadline, and this router cannot end it: check its access to the store, or run clockwise move --cancel";
             }
             if (states.isEmpty()) {
                 return "no node has a weight above 0, so no key has an owner";

@@ -211,6 +211,18 @@ public final class FileStore implements Store {
         }
     }
 
+    @Override
+    public boolean mayReplace() {
+        try {
+            refuseConfigMap(file);
+            Path target = target();
+            return Stream.of(target, target.resolveSibling("."), LockFile.beside(target), history(target))
+                    .allMatch(path -> Files.isWritable(path) || Files.notExists(path));
+        } catch (IOException | StoreException noAccess) {
+            return false;
+        }
+    }
+
     /** The history comes first. A crash then leaves an entry above the document's version, which readers ignore. */
     private void write(Path target, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) throws IOException {
         Path folder = history(target);

@@ -53,6 +53,9 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
     abstract boolean tryReplace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped)
             throws IOException, InterruptedException;
 
+    /** Sends a write that needs the rights of {@link #replace} and cannot take effect. Returns whether it was let in. */
+    abstract boolean tryRights() throws IOException, InterruptedException;
+
     /** Renews the watch if it needs that. Returns the document's stamp, or 0 if there is none. One thread calls it. */
     abstract long tryWatch(Watcher watcher) throws IOException, InterruptedException;
 
@@ -81,6 +84,11 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
                 .map(name -> Long.parseUnsignedLong(name.substring(ENTRY.length())))
                 .sorted()
                 .toList();
+    }
+
+    @Override
+    public boolean mayReplace() {
+        return patiently(this::tryRights);
     }
 
     String entryPath(long version) {

@@ -73,6 +73,19 @@ public final class EtcdStore extends EnsembleStore {
                 .equals("true");
     }
 
+    /** etcd checks the rights for all steps before it compares. No revision is negative. */
+    @Override
+    boolean tryRights() throws IOException, InterruptedException {
+        String never = "{\"target\":\"MOD\",\"result\":\"LESS\"," + key(address.path()) + ",\"mod_revision\":0}";
+        String steps = put(address.path(), new byte[0]) + "," + put(entryPath(0), new byte[0]);
+        try {
+            gateway.call("kv/txn", "{\"compare\":[" + never + "],\"success\":[" + steps + "]}");
+            return true;
+        } catch (StoreException refused) {
+            return false;
+        }
+    }
+
     private static String put(String path, byte[] value) {
         return "{\"request_put\":{" + key(path) + "," + field("value", value) + "}}";
     }

@@ -57,6 +57,15 @@ public interface Store extends AutoCloseable {
      */
     boolean replace(@Nullable Content expected, byte[] document, Map<Long, byte[]> added, Set<Long> dropped);
 
+    /**
+     * Whether this process has the rights for {@link #replace}. It changes nothing.
+     *
+     * @throws StoreException if that is unknown, which is the default
+     */
+    default boolean mayReplace() {
+        throw new StoreException(name(), "does not report its rights");
+    }
+
     /** The versions that have a history entry, lowest first. */
     List<Long> versions();
 

@@ -162,6 +162,25 @@ public final class ZooKeeperStore extends EnsembleStore {
         });
     }
 
+    /** The steps are atomic, and the last one names a version that no znode has. */
+    @Override
+    boolean tryRights() throws IOException, InterruptedException {
+        String probe = address.path() + "/probe";
+        return afterSync(session -> {
+            try {
+                session.multi(List.of(
+                        Op.create(probe, new byte[0], rights(session, address.path()), CreateMode.PERSISTENT),
+                        Op.delete(probe, -1),
+                        Op.setData(address.path(), new byte[0], -2)));
+                return true;
+            } catch (KeeperException.BadVersionException expected) {
+                return true;
+            } catch (KeeperException.NoAuthException denied) {
+                return false;
+            }
+        });
+    }
+
     /** Creates what is missing above a path, and returns the parent's rights. Each new znode inherits them. */
     private static List<ACL> createParent(ZooKeeper session, String path) throws KeeperException, InterruptedException {
         String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Names, users and TLS, with the rights that docs/agreement.md asks for. */
+/** Names, users and TLS. The operator has the rights that docs/agreement.md asks for, and the router here may only read. */
 class StoreAccessTest {
 
     @ParameterizedTest
@@ -120,6 +120,11 @@ class StoreAccessTest {
                 Store router = as("router:s3cret@", ensemble)) {
             assertThat(write(operator, null, 1, "one")).isTrue();
             Store.Content read = router.read().orElseThrow();
+            assertThat(operator.mayReplace()).isTrue();
+            assertThat(router.mayReplace()).isFalse();
+            assertThat(router.read().orElseThrow().stamp())
+                    .as("the probes have written nothing")
+                    .isEqualTo(read.stamp());
             assertThat(router.versions()).containsExactly(1L);
             assertThat(router.entry(1)).isPresent();
             assertThatThrownBy(() -> write(router, read, 2, "two"))
