@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -178,6 +179,13 @@ public final class Clockwise implements Runnable {
             throw thrown;
         }
         String verb = command.getCommandSpec().qualifiedName();
+        Optional<String> replacement = thrown instanceof UnmatchedArgumentException unmatched
+                ? Replacements.message(verb, unmatched.getUnmatched())
+                : Optional.empty();
+        if (replacement.isPresent()) {
+            terminal.tell(verb + ": " + replacement.get());
+            return Exit.FAULT;
+        }
         String line =
                 withoutSecrets(String.valueOf(thrown.getMessage()), arguments).replaceAll("\\R", " ");
         String help = thrown instanceof ParameterException ? suggestion(thrown) + " (see " + verb + " --help)" : "";

@@ -48,6 +48,11 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportCommand implements Callable<Integer> {
 
+    private static final Map<String, String> REMOVED_FORMATS = Map.of(
+            "jedis", "write a topology with the dialect jedis3, see clockwise dialects jedis3",
+            "libmemcached", "write a topology with a libmemcached dialect, see clockwise dialects",
+            "redis-shards", "import what redis-cli cluster nodes prints");
+
     private final Terminal terminal;
 
     @Parameters(paramLabel = "FILE", arity = "1", description = "The configuration; - for standard input.")
@@ -128,10 +133,16 @@ public final class ImportCommand implements Callable<Integer> {
                                 name,
                                 "looks like no configuration that is known: name its form with --format, one of "
                                         + Format.names()))
-                : Format.named(given)
-                        .orElseThrow(() -> new Fault(
-                                "--format must be one of " + Format.names() + " (was " + Wording.quoted(given) + ")"));
+                : Format.named(given).orElseThrow(() -> unknownFormat(given));
         return Configuration.parse(content, name, found);
+    }
+
+    private static Fault unknownFormat(String given) {
+        String replacement = REMOVED_FORMATS.get(given);
+        return new Fault(
+                replacement == null
+                        ? "--format must be one of " + Format.names() + " (was " + Wording.quoted(given) + ")"
+                        : "--format " + given + " was removed: " + replacement);
     }
 
     private List<Pool> chosen(Configuration configuration, List<Pool> pools) {
