@@ -94,6 +94,14 @@ class DialectHashPlacementTest {
             MODULO lua_utf16 0e40d8dd10e33521
             MODULO mysql_utf16 5d4b245213fdf40b
             MODULO md5_abs ae70949e59499742
+            NATIVE murmur3_draft_31_seed_9001 14a97ff2e5a1c615
+            NATIVE murmur3_draft_32_utf16 14a363264db4aca3
+            NATIVE murmur3_draft_32_signed 48e11b621ae2a66b
+            NATIVE java_hash_code_spread 8ae602723113e128
+            MODULO murmur3_draft_31_seed_9001 078856415e32c0dc
+            MODULO murmur3_draft_32_utf16 1e23de9248bb7cf4
+            MODULO murmur3_draft_32_signed 93c737fd0c6375c6
+            MODULO java_hash_code_spread e6c04ba52661c66a
             """;
 
     static List<HashFunction> functions() {

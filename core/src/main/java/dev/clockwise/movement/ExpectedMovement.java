@@ -5,6 +5,7 @@ import dev.clockwise.Flow;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
+import dev.clockwise.placement.BucketOwnership;
 import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.RankedOwnership;
 import dev.clockwise.placement.Ranking;
@@ -59,6 +60,9 @@ public final class ExpectedMovement {
             return from.kind() == Ranking.Kind.DRAW
                     ? new RendezvousFlows(from.nodes(), from::weight, to.nodes(), to::weight).flows()
                     : numbered(from.listed(), to.listed());
+        }
+        if (before.ownership() instanceof BucketOwnership from && after.ownership() instanceof BucketOwnership to) {
+            return BucketFlows.of(from, to);
         }
         return independent(before, after);
     }

@@ -12,7 +12,8 @@ import java.util.List;
  *
  * <p>Immutable and safe for any thread.
  */
-public sealed interface ExpectedOwnership extends Ownership permits RendezvousOwnership, RankedOwnership {
+public sealed interface ExpectedOwnership extends Ownership
+        permits RendezvousOwnership, RankedOwnership, BucketOwnership {
 
     /** The share that theory gives each of {@link #nodes()}, in their order; they sum to 1 where there are any. */
     List<Share> shares();

@@ -66,4 +66,9 @@ public final class RendezvousOwnership implements ExpectedOwnership {
     public PreferenceList ownersAt(long position, int copies) {
         return scores.list(position, copies);
     }
+
+    /** The list that begins with a given node, and goes on by rank. */
+    PreferenceList ownersAfter(int owner, long position, int copies) {
+        return scores.list(owner, position, copies);
+    }
 }

@@ -7,6 +7,7 @@
  *   <li>{@code SlotsRule} and {@code SlotTableRule} fill {@code Slots}, an array of owners.
  *   <li>{@code ModuloRule}, {@code MaglevRule} and {@code TableRule} take a remainder: {@code Residues}.
  *   <li>{@code RendezvousRule} ranks nodes by {@code Scores}; {@code JumpRule} and {@code RankedRule} by a {@code Ranking}.
+ *   <li>{@code BucketJumpRule} looks up the bucket of jump in a table: {@code BucketOwnership}.
  * </ul>
  *
  * <p>Only a {@code KeyedRule} has no positions: {@code KeyedPlacement.owner} ranks nodes by the whole key.

@@ -9,7 +9,9 @@ import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
+import dev.clockwise.placement.PointRule;
 import dev.clockwise.placement.RingRule;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,6 +27,9 @@ import java.util.Optional;
  * Immutable and safe for any thread.
  */
 public final class DialectRule implements PlacementRule {
+
+    /** The most points of a ring: enough for 13,000 servers of ketama. A dialect has no option to raise it. */
+    private static final int MAX_POINTS = 1 << 21;
 
     private final Dialect dialect;
     private final Dialect.Values values;
@@ -92,19 +97,37 @@ public final class DialectRule implements PlacementRule {
     public Footprint footprint(Topology topology) {
         requireAttributes(topology);
         requireOwnPoints(topology);
-        return form.footprint(topology);
+        return withinLimit(topology).footprint(topology);
     }
 
     @Override
     public Placement place(Topology topology) {
         requireAttributes(topology);
-        return form.place(topology);
+        return withinLimit(topology).place(topology);
     }
 
     @Override
     public Placement patch(Placement before, Topology after) {
         requireAttributes(after);
-        return resolve(after).patch(before, after);
+        return withinLimit(after).patch(before, after);
+    }
+
+    /** The rule to build by. Refuses a ring of too many points before it takes memory. */
+    private PlacementRule withinLimit(Topology topology) {
+        if (form instanceof SegmentRule || !(resolve(topology) instanceof RingRule ring)) {
+            return form;
+        }
+        int limit = Math.max(MAX_POINTS, ring.maxPoints());
+        PointRule.Maker maker = ring.pointRule().maker(topology);
+        BigInteger points = topology.nodes().stream()
+                .filter(Node::isActive)
+                .map(node -> BigInteger.valueOf(maker.count(node)))
+                .reduce(BigInteger.ZERO, BigInteger::add);
+        if (points.compareTo(BigInteger.valueOf(limit)) > 0) {
+            throw new IllegalArgumentException("a ring of " + dialect.name() + " has at most " + limit + " points ("
+                    + points + " were asked for): use fewer servers, or lower weights; nothing was built");
+        }
+        return ring.withMaxPoints(limit);
     }
 
     private void requireAttributes(Topology topology) {

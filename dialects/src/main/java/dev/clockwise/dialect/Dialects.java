@@ -29,6 +29,7 @@ public final class Dialects {
         all.addAll(Nginx.all());
         all.addAll(Haproxy.all());
         all.addAll(Envoy.all());
+        all.addAll(Grpc.all());
         all.addAll(Varnish.all());
         all.addAll(Mcrouter.all());
         all.addAll(Dubbo.all());
@@ -45,7 +46,10 @@ public final class Dialects {
         all.addAll(Cassandra.all());
         all.addAll(Kafka.all());
         all.addAll(Hazelcast.all());
+        all.addAll(Ignite.all());
+        all.addAll(Infinispan.all());
         all.addAll(Guava.all());
+        all.addAll(Pekko.all());
         return List.copyOf(all);
     }
 

@@ -8,6 +8,7 @@ import dev.clockwise.dialect.Dialect.Proof;
 import dev.clockwise.dialect.Dialect.Values;
 import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.LabelTemplate;
 import dev.clockwise.placement.RingRule;
@@ -18,7 +19,8 @@ import java.util.List;
 
 /**
  * The rules of Envoy's ring_hash and maglev. A key is what a hash policy hashes: a header with one value is hashed as
- * it is; of several values, sorted, each seeds the hash of the next; several policies are combined.
+ * it is; of several values, sorted, each seeds the hash of the next; several policies are combined. The Redis
+ * filter has no hash policy: it hashes the key of a command.
  */
 final class Envoy {
 
@@ -46,6 +48,19 @@ final class Envoy {
     private static final Attribute LOCALITY_WEIGHT = new Attribute(
             EnvoyHosts.LOCALITY_WEIGHT, "the weight of the host's locality, where localities are weighted", false);
 
+    private static final List<Attribute> ON_RING = List.of(Attribute.SERVER, NAME, LISTED, LOCALITY, LOCALITY_WEIGHT);
+    private static final List<Attribute> IN_TABLE = List.of(Attribute.SERVER, NAME, LOCALITY, LOCALITY_WEIGHT);
+
+    private static final Parameter MINIMUM = Parameter.number("minimumRingSize", "minimum_ring_size", 1024);
+    private static final Parameter MAXIMUM = Parameter.number("maximumRingSize", "maximum_ring_size", MAX_RING);
+    private static final Parameter POINT_HASH =
+            Parameter.choice("hashFunction", "hash_function, that of points", "XX_HASH", MURMUR);
+    private static final Parameter TABLE_SIZE = Parameter.number("tableSize", "table_size, a prime number", 65_537);
+    private static final Parameter TAGS = Parameter.choice(
+            "hashTagging", "enable_hashtagging: whether only the part of a key in braces is hashed", "no", "yes");
+
+    private static final PositionHash HTTP_KEYS = PositionHash.of(HashFunction.XXH64, Space.BITS_64);
+
     private Envoy() {}
 
     static List<Dialect> all() {
@@ -55,23 +70,42 @@ final class Envoy {
                         "Envoy: ring_hash",
                         "points in proportion to weights, so many that the lightest host has whole ones",
                         Proof.FACTS,
-                        List.of(
-                                Parameter.number("minimumRingSize", "minimum_ring_size", 1024),
-                                Parameter.number("maximumRingSize", "maximum_ring_size", MAX_RING),
-                                Parameter.choice("hashFunction", "hash_function, that of points", "XX_HASH", MURMUR)),
-                        List.of(Attribute.SERVER, NAME, LISTED, LOCALITY, LOCALITY_WEIGHT),
-                        Envoy::ring),
+                        List.of(MINIMUM, MAXIMUM, POINT_HASH),
+                        ON_RING,
+                        values -> ring(values, HTTP_KEYS)),
                 new Dialect(
                         "envoy-maglev",
                         "Envoy: maglev",
                         "a table which the hosts, sorted by their names, fill in turns by weight",
                         Proof.FACTS,
-                        List.of(Parameter.number("tableSize", "table_size, a prime number", 65_537)),
-                        List.of(Attribute.SERVER, NAME, LOCALITY, LOCALITY_WEIGHT),
-                        Envoy::maglev));
+                        List.of(TABLE_SIZE),
+                        IN_TABLE,
+                        values -> maglev(values, HTTP_KEYS)),
+                new Dialect(
+                        "envoy-redis-ring-hash",
+                        "Envoy: ring_hash behind the filter redis_proxy",
+                        "as envoy-ring-hash, with keys hashed by MurmurHash2",
+                        Proof.FACTS,
+                        List.of(MINIMUM, MAXIMUM, POINT_HASH, TAGS),
+                        ON_RING,
+                        values -> ring(values, redisKeys(values))),
+                new Dialect(
+                        "envoy-redis-maglev",
+                        "Envoy: maglev behind the filter redis_proxy",
+                        "as envoy-maglev, with keys hashed by MurmurHash2",
+                        Proof.FACTS,
+                        List.of(TABLE_SIZE, TAGS),
+                        IN_TABLE,
+                        values -> maglev(values, redisKeys(values))));
     }
 
-    private static PlacementRule ring(Values values) {
+    /** As in Envoy's {@code RedisLoadBalancerContextImpl}. */
+    private static PositionHash redisKeys(Values values) {
+        PositionHash hash = PositionHash.of(DialectHashes.MURMUR64A_SEED_C70F6907, Space.BITS_64);
+        return values.is("hashTagging", "yes") ? hash.withTag(HashTag.BRACES) : hash;
+    }
+
+    private static PlacementRule ring(Values values, PositionHash keys) {
         HashFunction points =
                 values.is("hashFunction", MURMUR) ? DialectHashes.MURMUR64A_SEED_C70F6907 : HashFunction.XXH64;
         int most = values.number("maximumRingSize");
@@ -80,23 +114,26 @@ final class Envoy {
                     "maximumRingSize must be at most " + MAX_RING + " (was " + most + "): lower it");
         }
         return ring(
-                new EnvoyPoints(PositionHash.of(points, Space.BITS_64), LABEL, values.number("minimumRingSize"), most));
+                new EnvoyPoints(
+                        PositionHash.of(points, Space.BITS_64),
+                        LABEL,
+                        EnvoyHosts.Order.LISTED,
+                        values.number("minimumRingSize"),
+                        most),
+                keys);
     }
 
-    static RingRule ring(EnvoyPoints points) {
-        return RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64))
-                .withPointRule(points)
-                .withTie(Tie.FIRST_LISTED)
-                .withMaxPoints(2 * MAX_RING);
+    static RingRule ring(EnvoyPoints points, PositionHash keys) {
+        return RingRule.of(keys).withPointRule(points).withTie(Tie.FIRST_LISTED).withMaxPoints(2 * MAX_RING);
     }
 
-    private static PlacementRule maglev(Values values) {
+    private static PlacementRule maglev(Values values, PositionHash keys) {
         int size = values.number("tableSize");
         if (size > MAX_TABLE || !BigInteger.valueOf(size).isProbablePrime(50)) {
             throw new IllegalArgumentException(
                     "tableSize must be a prime number up to " + MAX_TABLE + " (was " + size + "): take another");
         }
-        return new TableRule(PositionHash.of(HashFunction.XXH64, Space.BITS_64), new EnvoyMaglev(size));
+        return new TableRule(keys, new EnvoyMaglev(size));
     }
 
     /** What is not offered. */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The active nodes as Envoy sees them: in list order, each with its part of the whole, in double precision step
+ * The active nodes as Envoy and gRPC see them: in an order, each with its part of the whole, in double precision step
  * by step.
  */
 record EnvoyHosts(List<Host> hosts) {
@@ -22,12 +22,20 @@ record EnvoyHosts(List<Host> hosts) {
     /** A node, and its part of all. */
     record Host(Node node, double part) {}
 
+    /** In which order hosts come. */
+    enum Order {
+        /** As they are listed. */
+        LISTED,
+        /** As Java's {@code HashMap} gives them out: {@link HashMapOrder}. */
+        HASH_MAP
+    }
+
     /**
      * The active nodes of a topology.
      *
      * @throws IllegalArgumentException if a weight is no whole number, or only some nodes have a weighted locality
      */
-    static EnvoyHosts of(Topology topology) {
+    static EnvoyHosts of(Topology topology, Order order) {
         List<Node> active = Listing.active(topology);
         Map<String, Long> localities = localities(topology);
         long all = localities.values().stream().mapToLong(Long::longValue).sum();
@@ -36,7 +44,7 @@ record EnvoyHosts(List<Host> hosts) {
             sums.merge(locality(node), IntegerWeight.of(node), Long::sum);
         }
         List<Host> hosts = new ArrayList<>();
-        for (Node node : active) {
+        for (Node node : order == Order.LISTED ? active : HashMapOrder.of(active)) {
             String locality = locality(node);
             double whole = localities.isEmpty() ? 1.0 : (double) localities.getOrDefault(locality, 0L) / all;
             hosts.add(new Host(node, IntegerWeight.of(node) * whole / sums.getOrDefault(locality, 0L)));

@@ -27,13 +27,13 @@ record EnvoyMaglev(int size) implements TableEntries {
 
     @Override
     public long size(Topology topology) {
-        EnvoyHosts.of(topology);
+        EnvoyHosts.of(topology, EnvoyHosts.Order.LISTED);
         return size;
     }
 
     @Override
     public Node[] entries(Topology topology) {
-        EnvoyHosts hosts = EnvoyHosts.of(topology);
+        EnvoyHosts hosts = EnvoyHosts.of(topology, EnvoyHosts.Order.LISTED);
         LabelTemplate.Speller speller = Envoy.LABEL.speller(topology);
         List<Filler> fillers = new ArrayList<>();
         for (EnvoyHosts.Host host : hosts.hosts()) {

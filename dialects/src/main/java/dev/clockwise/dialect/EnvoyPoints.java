@@ -9,6 +9,7 @@ import dev.clockwise.placement.PointRule;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -18,10 +19,12 @@ import java.util.function.Consumer;
  *
  * @param hash how a label becomes a point
  * @param label the label without its number
+ * @param order in which order the hosts get their points
  * @param least how many points a ring has at least
  * @param most how many it has at most
  */
-record EnvoyPoints(PositionHash hash, LabelTemplate label, int least, int most) implements PointRule {
+record EnvoyPoints(PositionHash hash, LabelTemplate label, EnvoyHosts.Order order, int least, int most)
+        implements PointRule {
 
     /**
      * Checks the sizes.
@@ -37,12 +40,13 @@ record EnvoyPoints(PositionHash hash, LabelTemplate label, int least, int most) 
 
     @Override
     public String canonical() {
-        return "points=" + least + ".." + most + " label=" + label + "_{i} hash=" + hash + " hosts=listed";
+        return "points=" + least + ".." + most + " label=" + label + "_{i} hash=" + hash + " hosts="
+                + order.name().toLowerCase(Locale.ROOT);
     }
 
     @Override
     public Maker maker(Topology topology) {
-        EnvoyHosts hosts = EnvoyHosts.of(topology);
+        EnvoyHosts hosts = EnvoyHosts.of(topology, order);
         double scale = Math.min(Math.ceil(hosts.least() * least) / hosts.least(), most);
         Map<String, Long> counts = new HashMap<>();
         double due = 0;

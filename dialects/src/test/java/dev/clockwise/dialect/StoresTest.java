@@ -18,6 +18,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What the recorded owners do not show of the dialects of stores: limits, refusals, lists and explanations. */
@@ -33,6 +34,13 @@ class StoresTest {
 
     private static Node[] listed(int from, int to) {
         return IntStream.range(from, to).mapToObj(StoresTest::listed).toArray(Node[]::new);
+    }
+
+    private static Node withSlots(String id, long first, long last) {
+        return Node.of(id)
+                .withPoints(LongStream.rangeClosed(first, last)
+                        .mapToObj(Position::of)
+                        .toList());
     }
 
     /** How many of so many equal parts a share is, rounded down. */
@@ -114,6 +122,42 @@ class StoresTest {
     }
 
     @Test
+    void sharesOfIgniteAreExact() {
+        Placement placement = Placement.of(topology("ignite", Map.of("partitions", "8"), Node.of("a"), Node.of("b")));
+        assertThat(Balance.of(placement).nodes().stream().mapToInt(each -> parts(each.share(), 8)))
+                .allMatch(parts -> parts > 0);
+        assertThat(placement.explain("key", 2).walk()).hasSize(2);
+        assertThat(Placement.of(topology("ignite", Map.of(), Node.of("a")))
+                        .owner("key")
+                        .id())
+                .isEqualTo("a");
+        assertThat(Placement.of(topology("ignite", Map.of())).owner("key")).isEqualTo(Node.NONE);
+    }
+
+    /** "Aa" and "BB" have one hash code, so all their draws are equal. */
+    @Test
+    void equalDrawsOfIgniteGoByUuid() {
+        Node first = Node.of("Aa");
+        Node second = Node.of("BB");
+        assertThat(Placement.of(topology("ignite", Map.of(), first, second)).owner("key"))
+                .isEqualTo(first);
+        Node greater = first.withAttribute("uuid", "00000000-0000-0000-0000-000000000002");
+        Node lesser = second.withAttribute("uuid", "00000000-0000-0000-0000-000000000001");
+        assertThat(Placement.of(topology("ignite", Map.of(), greater, lesser)).owner("key"))
+                .isEqualTo(lesser);
+        Node named = Node.of("x").withAttribute("consistentId", "Aa");
+        Node other = Node.of("a").withAttribute("consistentId", "BB");
+        assertThat(Placement.of(topology("ignite", Map.of(), named, other)).owner("key"))
+                .isEqualTo(other);
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> Placement.of(topology("ignite", Map.of(), greater.withAttribute("uuid", "2"), lesser)))
+                .withMessage(
+                        "uuid of node \"Aa\" must be a UUID, as Ignite prints it (was \"2\"): correct it, or leave it"
+                                + " out; nothing was built");
+    }
+
+    @Test
     void slotsThatNodesNameArePlannedByTheFormOfTheDialect() {
         Topology none = topology("hazelcast", Map.of("partitions", "10"));
         Topology wanted = topology("hazelcast", Map.of("partitions", "10"), Node.of("a"), Node.of("b"))
@@ -126,7 +170,7 @@ class StoresTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> planner.plan(Topology.of(), wanted))
                 .withMessageStartingWith("the topology before must be placed by hazelcast [partitions=10, key-hash=");
-        for (String unplanned : List.of("cassandra-murmur3", "kafka")) {
+        for (String unplanned : List.of("ignite", "infinispan", "cassandra-murmur3", "kafka")) {
             assertThat(Planner.of(topology(unplanned, Map.of()).rule())).isEmpty();
         }
     }
@@ -134,7 +178,60 @@ class StoresTest {
     @Test
     void partitionsHaveLimits() {
         assertThatIllegalArgumentException()
+                .isThrownBy(() -> topology("ignite", Map.of("partitions", "65001")))
+                .withMessage("partitions of ignite must be from 1 to 65000 (was 65001): lower them");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> topology("infinispan", Map.of("segments", "65537")))
+                .withMessage("segments must be from 1 to 65536 (was 65537): lower them");
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> topology("hazelcast", Map.of("partitions", "0")))
                 .withMessage("partitions of hazelcast must be an integer from 1 to 999999999 (was \"0\")");
+    }
+
+    @Test
+    void eachSegmentHasOneOwner() {
+        Map<String, String> four = Map.of("segments", "4");
+        Node low = withSlots("a", 0, 1);
+        Node high = withSlots("b", 2, 3);
+        Balance balance = Balance.of(Placement.of(topology("infinispan", four, low, high)));
+        assertThat(balance.nodes()).allSatisfy(each -> assertThat(each.share()).isEqualTo(Share.of(1, 2)));
+        assertThat(Placement.of(topology("infinispan", four, low, high))
+                        .explain("a", 1)
+                        .toString())
+                .contains("segment");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Placement.of(topology("infinispan", four, low)))
+                .withMessage("segment 2 must belong to a node (none of the 1 that are listed names it): give it to one;"
+                        + " nothing was built");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Placement.of(topology("infinispan", four, low, high, withSlots("c", 3, 3))))
+                .withMessageStartingWith("segment 3 must belong to one node (was named by \"c\" and one before)");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Placement.of(topology("infinispan", four, low, withSlots("b", 2, 4))))
+                .withMessageStartingWith("segments of node \"b\" must be below 4 (was 4)");
+        assertThat(Placement.of(topology("infinispan", four)).owner("a")).isEqualTo(Node.NONE);
+    }
+
+    @Test
+    void segmentsBeyondTheSpaceHoldNothing() {
+        Topology all = topology(
+                "infinispan", Map.of("segments", "65000"), withSlots("a", 0, 64_997), withSlots("b", 64_998, 64_999));
+        assertThat(Placement.of(all).owner("a").id()).isEqualTo("a");
+        List<Balance.NodeShare> shares = Balance.of(Placement.of(all)).nodes();
+        assertThat(shares.get(1).share()).isLessThan(Share.of(2, 65_000));
+    }
+
+    @Test
+    void virtualNodesOfPekkoAreMadeFromTheText() {
+        Node plain = Node.of("akka://one");
+        Node named = Node.of("1").withAttribute("name", "akka://one");
+        Node other = Node.of("2").withAttribute("name", "akka://two");
+        Placement ring = Placement.of(topology("pekko", Map.of(), named, other));
+        Placement same = Placement.of(topology("pekko", Map.of(), plain, Node.of("akka://two")));
+        for (int i = 0; i < 100; i++) {
+            assertThat(ring.owner("key" + i).equals(named))
+                    .isEqualTo(same.owner("key" + i).equals(plain));
+        }
+        assertThat(ring.explain("key", 1).toString()).contains("virtual node");
     }
 }

@@ -47,6 +47,18 @@ public final class DialectHashes {
      */
     public static final HashFunction MURMUR3_64_CASSANDRA = number("murmur3_64_cassandra", 64, Murmur3::cassandra);
 
+    /** Bits 32 to 62 of the draft of MurmurHash3 x64, seed 9001, signed in the bytes beyond the last whole 16: Infinispan. */
+    public static final HashFunction MURMUR3_DRAFT_31_SEED_9001 =
+            number("murmur3_draft_31_seed_9001", 31, Murmur3Draft::infinispan);
+
+    /** The draft of MurmurHash3, 32 bits, as Scala 2.9 has it for texts, UTF-16: Akka and Pekko. */
+    public static final HashFunction MURMUR3_DRAFT_32_UTF16 =
+            number("murmur3_draft_32_utf16", 32, Murmur3Draft::scalaText);
+
+    /** The same as Scala 2.9 has it for arrays, of which each byte is an element, signed: Akka and Pekko. */
+    public static final HashFunction MURMUR3_DRAFT_32_SIGNED =
+            number("murmur3_draft_32_signed", 32, Murmur3Draft::scalaBytes);
+
     /** MurmurHash2, 32 bits, seed 0xdeadbeef times the length: libmemcached's and twemproxy's {@code murmur}. */
     public static final HashFunction MURMUR2_32_LENGTH_SEED = number("murmur2_32_length_seed", 32, Murmur2::lengthSeed);
 
@@ -66,7 +78,7 @@ public final class DialectHashes {
     public static final HashFunction MURMUR64A_SEED_A205B064 =
             number("murmur64a_seed_a205b064", 64, Murmur2::seedA205b064);
 
-    /** MurmurHash64A, seed 0xc70f6907: Envoy's MURMUR_HASH_2, and GCC's {@code std::hash}. */
+    /** MurmurHash64A, seed 0xc70f6907: Envoy's MURMUR_HASH_2 and Redis keys, and GCC's {@code std::hash}. */
     public static final HashFunction MURMUR64A_SEED_C70F6907 =
             number("murmur64a_seed_c70f6907", 64, Murmur2::seedC70f6907);
 
@@ -147,10 +159,14 @@ public final class DialectHashes {
     public static final HashFunction JAVA_HASH_CODE = number("java_hash_code", 32, Utf16Hash::javaHashCode);
 
     /**
-     * The absolute value of Java's {@code String.hashCode}: memjs.
+     * The absolute value of Java's {@code String.hashCode}: memjs, and Ignite for other numbers of partitions.
      * It has 31 bits but for that of -2^31, which is 2^31.
      */
     public static final HashFunction JAVA_HASH_CODE_ABS = number("java_hash_code_abs", 31, Utf16Hash::javaHashCodeAbs);
+
+    /** Java's {@code String.hashCode}, exclusive-or its upper half: Ignite, if its partitions are a power of two. */
+    public static final HashFunction JAVA_HASH_CODE_SPREAD =
+            number("java_hash_code_spread", 32, Utf16Hash::javaHashCodeSpread);
 
     /** The hash of ELF object files, UTF-16: xmemcached. */
     public static final HashFunction ELF_UTF16 = number("elf_utf16", 28, Utf16Hash::elf);

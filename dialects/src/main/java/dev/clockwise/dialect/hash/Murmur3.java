@@ -66,7 +66,7 @@ final class Murmur3 {
     }
 
     /** The last mixing of 32 bits. */
-    private static int finish(int before) {
+    static int finish(int before) {
         int hash = (before ^ (before >>> 16)) * 0x85ebca6b;
         hash = (hash ^ (hash >>> 13)) * 0xc2b2ae35;
         return hash ^ (hash >>> 16);
@@ -107,7 +107,7 @@ final class Murmur3 {
     }
 
     /** The last mixing of 64 bits. */
-    private static long finish(long before) {
+    static long finish(long before) {
         long hash = (before ^ (before >>> 33)) * 0xff51afd7ed558ccdL;
         hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
         return hash ^ (hash >>> 33);

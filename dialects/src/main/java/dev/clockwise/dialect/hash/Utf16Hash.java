@@ -60,6 +60,11 @@ final class Utf16Hash {
         return hash < 0 ? -hash : hash;
     }
 
+    static int javaHashCodeSpread(byte[] bytes, int offset, int length) {
+        int hash = javaHashCode(bytes, offset, length);
+        return hash ^ (hash >>> 16);
+    }
+
     /** Each step clears the upper 4 of 32 bits. */
     static int elf(byte[] bytes, int offset, int length) {
         Utf16 text = Utf16.of(bytes, offset, length);

@@ -25,7 +25,8 @@ final class PlacementFormats {
             new RendezvousFormat(),
             new SlotsFormat(),
             new MaglevFormat(),
-            new ModuloFormat());
+            new ModuloFormat(),
+            new BucketJumpFormat());
 
     /** The fields of nodes in which one type or another takes points. */
     static final List<PointField> POINT_FIELDS = ALL.stream()
@@ -42,7 +43,7 @@ final class PlacementFormats {
             .toList();
 
     private static final List<String> TYPES =
-            ALL.stream().map(PlacementFormat::type).toList();
+            ALL.stream().map(PlacementFormat::type).distinct().toList();
 
     private static final List<String> DIALECTS =
             Dialects.all().stream().map(Dialect::name).toList();
@@ -63,7 +64,8 @@ final class PlacementFormats {
         if (type instanceof Scalar scalar && DIALECTS.contains(scalar.text())) {
             throw type.isNot("type of placement", "a type of this program's own", ": write dialect: " + scalar.text());
         }
-        return ALL.get(TYPES.indexOf(type.word("type of placement", TYPES)));
+        PlacementFormat<?> format = ALL.get(TYPES.indexOf(type.word("type of placement", TYPES)));
+        return format instanceof JumpFormat && placement.find("buckets") != null ? new BucketJumpFormat() : format;
     }
 
     /** The format of a dialect: there are too many to list in a message. */

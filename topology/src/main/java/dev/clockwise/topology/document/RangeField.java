@@ -4,13 +4,14 @@ import dev.clockwise.Position;
 import java.util.List;
 
 /**
- * Numbers of slots, as {@link Ranges}. A node may own none.
+ * Numbers of slots or buckets, as {@link Ranges}. A node may own none.
  *
  * @param placement what placement takes the field, for messages
  */
 record RangeField(String name, String placement) implements PointField {
 
     static final RangeField SLOTS = new RangeField("slots", "a placement of type slot-table");
+    static final RangeField BUCKETS = new RangeField("buckets", "a placement of type jump with the option buckets");
 
     /** As many as the largest table has. */
     @Override

@@ -36,7 +36,7 @@ class TopologyFormatTest {
     @Test
     void itsDocumentsAreTakenAndWrittenAsShown() throws IOException {
         List<String> yaml = blocks("yaml");
-        assertThat(yaml).hasSize(10);
+        assertThat(yaml).hasSize(11);
         for (String document : yaml) {
             Topology topology = TopologyDocument.parse(document, "topology-v1.md");
             assertThat(topology.nodes()).isNotEmpty();
@@ -48,11 +48,11 @@ class TopologyFormatTest {
         assertThat(tokens.nodes().get(0).points()).containsExactly(Position.of(12), Position.of(1L << 62));
         assertThat(tokens.nodes().get(1).points()).containsExactly(Position.of(1L << 63));
         assertThat(TopologyDocument.write(tokens, DocumentFormat.YAML)).isEqualTo(yaml.get(1));
-        for (String planned : yaml.subList(2, 5)) {
+        for (String planned : yaml.subList(2, 6)) {
             Topology topology = TopologyDocument.parse(planned, "topology-v1.md");
             assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(planned);
         }
-        for (String attributed : yaml.subList(7, 10)) {
+        for (String attributed : yaml.subList(8, 11)) {
             Topology topology = TopologyDocument.parse(attributed, "topology-v1.md");
             assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(attributed);
         }

@@ -1,0 +1,27 @@
+package dev.clockwise.dialect;
+
+import dev.clockwise.Space;
+import dev.clockwise.dialect.Dialect.Parameter;
+import dev.clockwise.dialect.Dialect.Proof;
+import dev.clockwise.dialect.hash.DialectHashes;
+import dev.clockwise.hash.PositionHash;
+import java.util.List;
+
+/** How Infinispan chooses the segment of a key. */
+final class Infinispan {
+
+    private Infinispan() {}
+
+    static List<Dialect> all() {
+        return List.of(new Dialect(
+                "infinispan",
+                "Infinispan 15.2: HashFunctionPartitioner",
+                "a draft of murmur3 divided by the size of a segment; the nodes name their segments as slots",
+                Proof.RUN,
+                List.of(Parameter.number("segments", "how many segments there are", 256)),
+                List.of(),
+                values -> SegmentRule.of(
+                        PositionHash.of(DialectHashes.MURMUR3_DRAFT_31_SEED_9001, Space.bits(31)),
+                        values.number("segments"))));
+    }
+}

@@ -1,0 +1,46 @@
+package dev.clockwise.dialect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Behind its Redis filter, Envoy has the ring and the table of HTTP, and another hash of keys. */
+class EnvoyRedisTest {
+
+    /** What Envoy's test {@code Hash.murmurHash2} states. */
+    private static final Map<String, String> HASHES = Map.of(
+            "foo", "9631199822919835226",
+            "bar", "11474628671133349555",
+            "foo\nbar", "16306510975912980159",
+            "lyft", "12847078931730529320");
+
+    private static Placement place(String dialect, Map<String, String> values) {
+        return Placement.of(Topology.of(
+                Dialects.named(dialect).orElseThrow().rule(values),
+                IntStream.range(0, 50)
+                        .mapToObj(i -> Node.of("192.0.2." + i + ":6379").withAttribute("order", Integer.toString(i)))
+                        .toList()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ring-hash", "maglev"})
+    void aKeyGoesWhereItsMurmurHashDoes(String policy) {
+        Placement http = place("envoy-" + policy, Map.of());
+        Placement redis = place("envoy-redis-" + policy, Map.of());
+        Placement tagged = place("envoy-redis-" + policy, Map.of("hashTagging", "yes"));
+        HASHES.forEach((key, hash) -> {
+            Node owner = http.ownerAt(Long.parseUnsignedLong(hash));
+            assertThat(redis.owner(key)).isEqualTo(owner);
+            assertThat(tagged.owner("a{" + key + "}b")).isEqualTo(owner);
+            assertThat(tagged.owner("{}{" + key + "}")).isEqualTo(redis.owner("{}{" + key + "}"));
+        });
+        assertThat(HASHES.keySet())
+                .anyMatch(key -> !redis.owner("a{" + key + "}b").equals(redis.owner(key)));
+    }
+}

@@ -1,0 +1,64 @@
+package dev.clockwise.topology.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Documents that earlier commits wrote still open, with the owners and copies that those commits gave. */
+class StoredDocumentsTest {
+
+    /** {@code owners} has a word for each key: the one-letter ids of its owner and its second copy. */
+    record Stored(String name, String document, String fingerprint, String owners) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    static List<Stored> stored() throws IOException {
+        List<Stored> all = new ArrayList<>();
+        for (String commit : List.of("5b8a27c", "7b8e66b")) {
+            try (InputStream in = StoredDocumentsTest.class.getResourceAsStream("/stored/" + commit + ".txt")) {
+                String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+                List<String> blocks = List.of(text.split("\n## ", -1));
+                for (String block : blocks.subList(1, blocks.size())) {
+                    String[] parts = block.split("\n=> ", -1);
+                    String[] named = parts[0].split("\n", 2);
+                    all.add(new Stored(commit + " " + named[0], named[1], parts[1], parts[2].strip()));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static String key(int i) {
+        return i % 4 == 3 ? "{café:" + i * i + "}:basket:of:the:week" : i * 7919 + ":user";
+    }
+
+    @ParameterizedTest
+    @MethodSource("stored")
+    void opensWithItsOwners(Stored stored) {
+        Topology topology = TopologyDocument.parse(stored.document(), stored.name());
+        Placement placement = Placement.of(topology);
+        String owners = IntStream.range(0, 40)
+                .mapToObj(
+                        i -> placement.owners(key(i), 2).stream().map(Node::id).collect(Collectors.joining()))
+                .collect(Collectors.joining(" "));
+        assertThat(owners).isEqualTo(stored.owners());
+        assertThat(topology.placementFingerprint()).hasToString(stored.fingerprint());
+        assertThat(TopologyDocument.parse(TopologyDocument.write(topology, DocumentFormat.YAML), "written"))
+                .isEqualTo(topology);
+    }
+}
