@@ -140,6 +140,22 @@ class MoveCommandTest {
     }
 
     @Test
+    void aCacheThatHidesItsSettingsNeedsNoForce() throws Exception {
+        ask(first, "ACL SETUSER default -config");
+        ask(second, "ACL SETUSER default -config -bgsave");
+        assertThat(run(1, "move --yes " + replace).text()).contains("risk (persistence)", "--no-save");
+        assertThat(run(0, "move --yes --no-save " + replace).err()).doesNotContain("on disk");
+    }
+
+    @Test
+    void aFenceFromBeforeTheLastMoveIsNoUnfinishedCleanup() throws Exception {
+        run(0, "move --yes " + replace);
+        run(0, "move --yes --reverse");
+        fence(second, 1);
+        assertThat(run(0, "move --yes --reverse").text()).contains("Moved 100 keys");
+    }
+
+    @Test
     void aWeightIsAMoveToo() throws IOException {
         run(0, "move --yes --add b --address b=redis://127.0.0.1:" + second.port());
         run(0, "move --yes --weight a=0");

@@ -94,6 +94,21 @@ class NotificationsTest extends OnTwoServers {
         assertThat(client.ask("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
     }
 
+    /** Redis 8.8 has these for the fields of hashes. The test publishes them, so that it runs on any version. */
+    @Test
+    void subkeyNotificationsComeFromTheOwnerToo() throws Exception {
+        apply(Change.NODE_JOINS);
+        listener.ask("PSUBSCRIBE __*");
+        String key = moves + "a|b";
+        for (Talk server : List.of(first, second)) {
+            server.ask("PUBLISH __subkeyspace@0__:" + key + " hset|1:f");
+            server.ask("PUBLISH __subkeyevent@0__:hset " + key.length() + ":" + key + "|1:f");
+            server.ask("PUBLISH __subkeyspaceitem@0__:" + key + "\nf hset");
+            server.ask("PUBLISH __subkeyspaceevent@0__:hset|" + key + " 1:f");
+        }
+        assertThat(eventsUntilNow()).hasSize(4);
+    }
+
     private Revision hold() throws Exception {
         fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
         fleet.serve(fleet.revision().thenHolding(Instant.MAX));

@@ -79,6 +79,21 @@ class TlsTest {
         }
     }
 
+    @Test
+    void allCommandsRunOfAClientThatClosesWithoutReading() throws Exception {
+        try (TestFleet site = TestFleet.ofFields(folder, TLS)) {
+            try (SSLSocket socket = connect(site.port(), "server.crt")) {
+                socket.setSoLinger(true, 0);
+                socket.getOutputStream().write(bytes("INCR n\r\n".repeat(1000)));
+            }
+            try (Talk talk = new Talk(connect(site.port(), "server.crt"))) {
+                OnTwoServers.eventually(() -> assertThat(talk.ask("GET n")).contains("1000"));
+            }
+            OnTwoServers.eventually(
+                    () -> assertThat(site.listener().clients().all()).isEmpty());
+        }
+    }
+
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }

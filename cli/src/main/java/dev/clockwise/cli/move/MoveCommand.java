@@ -98,6 +98,11 @@ public final class MoveCommand implements Callable<Integer> {
             description = "How long the hold waits for a late router (default 1).")
     private String patience = "1";
 
+    @Option(
+            names = "--no-save",
+            description = "Do not wait until the copy is on disk, and start no BGSAVE: for caches and managed servers.")
+    private boolean noSave;
+
     @Option(names = "--yes", description = "Do not ask.")
     private boolean yes;
 
@@ -121,6 +126,7 @@ public final class MoveCommand implements Callable<Integer> {
                 .withThrottle(limits.throttle())
                 .withNodes(trust::addTo)
                 .withForce(force)
+                .withSaving(!noSave)
                 .withPatience(Duration.ofSeconds(Numbers.whole("--patience", patience, 1, 10, "1")));
         TopologyName origin = goal.origin();
         origin.files().stream().filter(Files::exists).forEach(Publisher::requireWritable);
@@ -152,6 +158,7 @@ public final class MoveCommand implements Callable<Integer> {
                                 () -> Preflight.of(source, present, after, allKeys, trust::addTo))
                         .with(goal.findings(present, wanted, source))
                         .with(lostTag(present.topology(), after));
+                preflight = noSave ? preflight.withoutSaving() : preflight;
                 if (!accepts(preflight, options.throttle())) {
                     return notMoved(origin, preflight);
                 }

@@ -161,7 +161,8 @@ public final class Copier implements AutoCloseable {
                     }
                     return atSources(source -> source.bigKeys().copyCalm());
                 })
-                .thenCompose(big -> atSources(source -> source.changes().ping()))
+                .thenCompose(big -> atSources(
+                        source -> CompletableFuture.allOf(source.changes().ping(), source.listOverdue(false))))
                 .thenCompose(complete -> {
                     long left = waiting();
                     if (left <= FEW || left * nanosPerKey <= SHORT_NANOS << doublings) {
@@ -265,7 +266,8 @@ public final class Copier implements AutoCloseable {
         return step(() -> {
             hurry(HURRY_MICROS);
             sources.values().forEach(Source::sampleAnew);
-            return atSources(source -> source.completeList().thenCompose(complete -> source.copyChanged()))
+            return atSources(source -> CompletableFuture.allOf(source.completeList(), source.listOverdue(true))
+                            .thenCompose(complete -> source.copyChanged()))
                     .thenCompose(small -> nanosFor(bigWaiting()) > 2 * BIG_IN_HOLD_NANOS
                             ? completedFuture(false)
                             : finishBigAndCompare());

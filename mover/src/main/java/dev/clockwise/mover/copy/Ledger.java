@@ -5,16 +5,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * The moving keys that existed at a source when they were read last. If their names do not fit into memory, it covers only
  * a half of them, then a quarter, and so on.
  */
 final class Ledger {
+    private static final class Entry {
+        final long expiry;
+
+        /** Whether the count at the targets has met the key. */
+        boolean met;
+
+        Entry(long expiry) {
+            this.expiry = expiry;
+        }
+    }
+
     private final long mostMemory;
 
-    /** Whether the count at the targets has met each key. */
-    private final Map<Key, Boolean> keys = new LinkedHashMap<>();
+    private final Map<Key, Entry> keys = new LinkedHashMap<>();
 
     private long memory;
     private int halvings;
@@ -31,7 +42,7 @@ final class Ledger {
         Key key = reading.key();
         if (reading.isAbsent()) {
             memory -= keys.remove(key) == null ? 0 : key.memory();
-        } else if (covers(key) && keys.put(key, false) == null) {
+        } else if (covers(key) && keys.put(key, new Entry(reading.expiry())) == null) {
             memory += key.memory();
         }
         while (memory > mostMemory) {
@@ -43,18 +54,32 @@ final class Ledger {
 
     /** Ticks a key off. Returns false if it should be here and is not. */
     boolean meet(Key key) {
-        return !covers(key) || keys.replace(key, true) != null;
+        Entry entry = keys.get(key);
+        if (entry != null) {
+            entry.met = true;
+        }
+        return entry != null || !covers(key);
     }
 
     /** The keys that were not met. The next count begins anew. */
     List<Key> takeUnmet() {
         List<Key> unmet = new ArrayList<>();
-        for (Map.Entry<Key, Boolean> entry : keys.entrySet()) {
-            if (!entry.setValue(false)) {
-                unmet.add(entry.getKey());
+        keys.forEach((key, entry) -> {
+            if (!entry.met) {
+                unmet.add(key);
             }
-        }
+            entry.met = false;
+        });
         return unmet;
+    }
+
+    /** The keys that expire before a time of the source's clock, with their expiries. O(keys). */
+    void expiringBefore(long time, BiConsumer<Key, Long> each) {
+        keys.forEach((key, entry) -> {
+            if (entry.expiry >= 0 && entry.expiry < time) {
+                each.accept(key, entry.expiry);
+            }
+        });
     }
 
     long count() {

@@ -35,7 +35,7 @@ record Reading(
     /** A stream that has consumer groups. */
     static final String GROUPS = "stream with groups";
 
-    private static final int MICROS_PER_KEY = 3;
+    private static final int MICROS_PER_KEY = 2;
     private static final byte[] EMPTY = {};
 
     /**
@@ -46,6 +46,8 @@ record Reading(
      *
      * <p>Special is 1 for a stream that pieces cannot carry. It has pending entries without a consumer (XNACK). Or XINFO has
      * a field that we do not know and that is not 0, such as the counters of IDMP.
+     *
+     * <p>A call from Lua costs about a microsecond. So one MGET reads all strings, and expiries are skipped if the server has none.
      *
      * <p>Lua rounds the latest expiries up, and then they overflow. So they are cut to about 70 million years.
      */
@@ -96,13 +98,19 @@ record Reading(
               if kind == 'hash' then return hash(key) end
               return kind:find('^stream') and special(key) == 0 and stream(key)
             end
+            local keyspace = #KEYS > 16 and redis.pcall('INFO', 'keyspace')
+            local noneExpires = type(keyspace) == 'string' and keyspace:find('db0:keys=%d+,expires=0,')
+            local plain, places, count = {}, {}, 0
             for i, key in ipairs(KEYS) do
-              local expiry = call(since7 and 'PEXPIRETIME' or 'PTTL', key)
-              if expiry >= 0 and not since7 then
-                local now = call('TIME')
-                expiry = expiry + now[1] * 1000 + math.floor(now[2] / 1000)
+              local expiry = -1
+              if not noneExpires then
+                expiry, work = call(since7 and 'PEXPIRETIME' or 'PTTL', key), work - 1
+                if expiry >= 0 and not since7 then
+                  local now = call('TIME')
+                  expiry = expiry + now[1] * 1000 + math.floor(now[2] / 1000)
+                end
+                if expiry > 2^62 then expiry = 2^61 end
               end
-              if expiry > 2^62 then expiry = 2^61 end
               local kind, elements, bytes, value = call('TYPE', key).ok, 0, 0, ''
               if kind == 'string' then
                 bytes = call('STRLEN', key)
@@ -115,15 +123,21 @@ record Reading(
               if kind ~= 'none' and (elements > mostElements or bytes > mostBytes) then
                 out[i] = {kind, expiry, elements, bytes, kind:find('^stream') and special(key) or nil}
               else
-                if values and kind ~= 'none' then
-                  value = ARGV[2] == '2' and elementsOf(key, kind)
-                  if value then work = work - elements else value = call(kind == 'string' and 'GET' or 'DUMP', key) end
-                  work = work - bytes / (kind == 'string' and 600 or 200)
+                if values and kind == 'string' then
+                  count, work = count + 1, work - bytes / 600
+                  plain[count], places[count] = key, i
+                elseif values and kind ~= 'none' then
+                  value, work = ARGV[2] == '2' and elementsOf(key, kind), work - bytes / 200
+                  if value then work = work - elements else value = call('DUMP', key) end
                 end
                 out[i] = kind == 'string' and expiry < 0 and value or {kind, expiry, value}
               end
-              work = work - 3
+              work = work - 2
               if work <= 0 then break end
+            end
+            for j, value in ipairs(count > 0 and call('MGET', unpack(plain)) or {}) do
+              local i = places[j]
+              if not value then out[i] = {'none', -2, ''} elseif out[i] == '' then out[i] = value else out[i][3] = value end
             end
             return out
             """.replaceAll("\n +", "\n"));

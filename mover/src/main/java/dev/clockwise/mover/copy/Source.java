@@ -44,6 +44,7 @@ final class Source {
     private final Scan scan;
     private final Budget budget;
     private final Ledger ledger;
+    private final Expiries expiries;
     private final BigKeys bigKeys;
     private final Map<Target, ClockGap> clocks = new LinkedHashMap<>();
     private final Deque<Key> queue = new ArrayDeque<>();
@@ -68,6 +69,7 @@ final class Source {
         this.scan = newScan();
         this.budget = newBudget();
         this.ledger = new Ledger(shared.memory());
+        this.expiries = new Expiries(server, ledger);
         this.bigKeys = new BigKeys(this);
     }
 
@@ -175,6 +177,7 @@ final class Source {
             queue.remove();
             changes.note(reading);
             ledger.note(reading);
+            expiries.note(reading);
             sample.offer(reading);
             if (reading.big() != null) {
                 bigKeys.found(reading.key(), reading.big());
@@ -236,6 +239,11 @@ final class Source {
         return changes.ping()
                 .thenCombine(changes.doubtfulStreams(), (pong, streams) -> streams)
                 .thenCompose(streams -> oneByOne(streams, bigKeys::doubtGroups).thenApply(over -> streams.size()));
+    }
+
+    /** Puts the keys on the list whose expiry has passed. */
+    CompletableFuture<Void> listOverdue(boolean inHold) {
+        return expiries.takeOverdue(inHold, changes::add);
     }
 
     /** Whether the copy of a key is known to be old. */

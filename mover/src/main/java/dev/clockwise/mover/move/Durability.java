@@ -23,16 +23,16 @@ final class Durability {
 
     private final Waits waits;
     private final Tally tally;
-    private final boolean forced;
+    private final MoveOptions options;
 
     Durability(Job job) {
         this.waits = job.waits();
         this.tally = job.tally();
-        this.forced = job.options().forced();
+        this.options = job.options();
     }
 
     void ensure(List<Line> givers, List<Line> takers) {
-        if (waits.each(givers, Durability::kind).stream().allMatch(Kind.NONE::equals)) {
+        if (!options.saves() || waits.each(givers, Durability::kind).stream().allMatch(Kind.NONE::equals)) {
             return;
         }
         tally.step(Step.PERSIST);
@@ -69,8 +69,8 @@ final class Durability {
             if (error.text().matches("(NOPERM|ERR unknown command).*")) {
                 String refusal =
                         "node " + taker.node().quotedId() + " refuses BGSAVE, so the copy may not be on its disk";
-                if (!forced) {
-                    throw new Stop(refusal + ": allow +bgsave, or add --force");
+                if (!options.forced()) {
+                    throw new Stop(refusal + ": allow +bgsave, or add --no-save");
                 }
                 tally.note(refusal);
                 return;
@@ -93,6 +93,7 @@ final class Durability {
     }
 
     private static Stop unsaved(Line taker, String why) {
-        return new Stop("node " + taker.node().quotedId() + " could not save the copy (" + why + "): see its log");
+        return new Stop("node " + taker.node().quotedId() + " could not save the copy (" + why
+                + "): see its log, or add --no-save");
     }
 }

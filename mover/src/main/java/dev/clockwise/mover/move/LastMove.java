@@ -19,9 +19,10 @@ import java.util.function.UnaryOperator;
  *
  * @param before who owned the keys before it
  * @param after who owned them after it
+ * @param begun the version with which it began
  * @param hold the version of its hold
  * @param command the command that published its switch */
-public record LastMove(Topology before, Topology after, long hold, String command) {
+public record LastMove(Topology before, Topology after, long begun, long hold, String command) {
 
     /** Finds it in the history. Waits for the store. */
     public static Optional<LastMove> in(TopologySource source) {
@@ -30,9 +31,14 @@ public record LastMove(Topology before, Topology after, long hold, String comman
             Revision earlier = history.get(i - 1).revision();
             Revision later = history.get(i).revision();
             if (later.completes(earlier)) {
+                int first = i - 1;
+                while (first > 0 && history.get(first - 1).revision().next().isPresent()) {
+                    first--;
+                }
                 return Optional.of(new LastMove(
                         earlier.topology(),
                         later.topology(),
+                        history.get(first).version(),
                         earlier.version(),
                         history.get(i).command()));
             }
@@ -47,7 +53,7 @@ public record LastMove(Topology before, Topology after, long hold, String comman
             List<CompletableFuture<Long>> fences = sources.stream()
                     .map(node -> nodes.line(node).fence().exceptionally(silent -> -1L))
                     .toList();
-            return fences.stream().map(CompletableFuture::join).anyMatch(fence -> fence >= 0 && fence <= hold);
+            return fences.stream().map(CompletableFuture::join).anyMatch(fence -> fence >= begun && fence <= hold);
         }
     }
 

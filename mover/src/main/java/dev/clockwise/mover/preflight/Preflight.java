@@ -249,6 +249,19 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                         .toList());
     }
 
+    /** The same for a move that saves nothing to disk. Then it is no risk that a target cannot. */
+    public Preflight withoutSaving() {
+        return new Preflight(
+                keys,
+                bytes,
+                sawAll,
+                bigKeys,
+                findings.stream()
+                        .filter(finding -> !(finding.level() == Finding.Level.RISK
+                                && finding.name().equals("persistence")))
+                        .toList());
+    }
+
     /** Whether a finding has this level. */
     public boolean has(Finding.Level level) {
         return findings.stream().anyMatch(finding -> finding.level() == level);

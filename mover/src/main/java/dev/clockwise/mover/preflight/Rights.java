@@ -20,7 +20,7 @@ record Rights(boolean known, List<String> missing, boolean maySave, boolean mayA
 
     private static final String ALL = """
             CLIENT LIST, CLIENT KILL ID 0, CLIENT UNBLOCK 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
-            TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, SET k v, DUMP k, UNLINK k""";
+            TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
     private static final String TARGETS = ALL + ", MSET k v, RESTORE k 0 v";
 
     static Rights of(Visit visit, boolean takes) {
@@ -35,9 +35,11 @@ record Rights(boolean known, List<String> missing, boolean maySave, boolean mayA
         }
         CompletableFuture<String> save = queue(visit, "BGSAVE");
         CompletableFuture<String> announce = queue(visit, "PUBLISH " + Notifications.SWITCH_CHANNEL + " 0");
+        CompletableFuture<String> listen = queue(visit, "SUBSCRIBE " + Notifications.SWITCH_CHANNEL);
         visit.ask("DISCARD");
         answers.values().removeIf(answer -> !answer.join().matches(".*(no permissions to run|unknown command).*"));
-        return new Rights(true, List.copyOf(answers.keySet()), isAllowed(save), isAllowed(announce));
+        return new Rights(
+                true, List.copyOf(answers.keySet()), isAllowed(save), isAllowed(announce) && isAllowed(listen));
     }
 
     private static CompletableFuture<String> queue(Visit visit, String command) {

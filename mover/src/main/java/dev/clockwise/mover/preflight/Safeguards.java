@@ -41,7 +41,9 @@ final class Safeguards {
             unchecked(server + " refuses MULTI, so its rights are unknown: allow +multi +discard");
         }
         if (server.saves() == null) {
-            unchecked(server + " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get");
+            unchecked(
+                    server
+                            + " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get; for a cache add --no-save, or a snapshot may bring old values back");
         }
         List<String> hidden = INFO_FIELDS.stream()
                 .filter(field -> !server.fields().containsKey(field))
@@ -57,8 +59,8 @@ final class Safeguards {
                     WARNING,
                     "notifications",
                     server
-                            + " has subscribers and forbids PUBLISH, so keyspace notifications at the switch may be lost or"
-                            + " false: allow +publish &" + Notifications.SWITCH_CHANNEL));
+                            + " has subscribers and forbids the channel of the switch, so keyspace notifications at the switch may be lost or"
+                            + " false: allow +publish +subscribe &" + Notifications.SWITCH_CHANNEL));
         }
     }
 
@@ -69,10 +71,14 @@ final class Safeguards {
         String loss = ", so a crash after the move may lose the keys: ";
         if (!target.rights().maySave()) {
             findings.add(new Finding(
-                    RISK, "persistence", target + " forbids BGSAVE" + loss + "allow +bgsave, or set appendonly"));
+                    RISK,
+                    "persistence",
+                    target + " forbids BGSAVE" + loss + "allow +bgsave, set appendonly, or add --no-save"));
         } else if (target.text("rdb_last_bgsave_status").equals("err")) {
             findings.add(new Finding(
-                    RISK, "persistence", target + " failed at its last BGSAVE" + loss + "see its log and its disk"));
+                    RISK,
+                    "persistence",
+                    target + " failed at its last BGSAVE" + loss + "see its log and its disk, or add --no-save"));
         }
     }
 
@@ -89,7 +95,7 @@ final class Safeguards {
                     + outage);
         } else {
             findings.add(new Finding(
-                    RISK,
+                    WARNING,
                     "store",
                     "no router may write the topology (" + names + "), so " + outage
                             + ": give them write access, as docs/agreement.md shows"));

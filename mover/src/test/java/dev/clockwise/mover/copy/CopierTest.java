@@ -228,4 +228,15 @@ class CopierTest extends TwoServers {
         copier.compare().join();
         assertThat(number(atTarget, "PTTL k")).isGreaterThan(1L << 60);
     }
+
+    /** Subscribers hear only the owner. If the copy expired first and the original after the switch, they would hear nothing. */
+    @Test
+    void anOverdueKeyExpiresAtItsSourceBeforeTheSwitch() throws IOException {
+        run(atSource, "DEBUG SET-ACTIVE-EXPIRE 0; SET session v PX 1500; SET other v EX 1000");
+        copier.copy().join();
+        copier.catchUp().join();
+        await().until(() -> number(atTarget, "EXISTS session") == 0);
+        assertThat(copier.finish().join()).isTrue();
+        assertThat(atSource.ask("INFO stats")).contains("expired_keys:1\r");
+    }
 }

@@ -213,7 +213,7 @@ class PreflightTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {",store:reads|RISK store", "''|WARNING unchecked", ",store:writes|''"})
+            value = {",store:reads|WARNING store", "''|WARNING unchecked", ",store:writes|''"})
     void someRouterMustBeAbleToEndAHold(String rights, String finding) throws Exception {
         RedisServer from = server();
         try (Talk router = from.connect()) {

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
@@ -69,6 +70,8 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
             } else {
                 session.inputEnded();
             }
+        } else if (event instanceof ChannelOutputShutdownEvent && !session.isClosed()) {
+            broke(); // TLS reports a failed write in no other way
         }
     }
 
@@ -95,13 +98,17 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
     public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
         if (!(thrown instanceof IOException)) {
             LOG.error("a fault of the router with client {}", session.id(), thrown);
+            abort();
+        } else if (thrown instanceof SSLException || !heard || session.isClosed()) {
+            abort();
+        } else {
+            broke();
         }
-        // Redis drops what a blocked client has sent, too.
-        if (!(thrown instanceof IOException)
-                || thrown instanceof SSLException
-                || !heard
-                || session.isClosed()
-                || session.isBlocked()) {
+    }
+
+    /** Redis drops what a blocked client has sent, too. */
+    private void broke() {
+        if (session.isBlocked()) {
             abort();
         } else if (!gone) {
             gone = true;

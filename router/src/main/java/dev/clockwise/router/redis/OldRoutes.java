@@ -44,7 +44,8 @@ record OldRoutes(Planner planner, LearnedCommands learned) implements FleetLoop.
         KeyPolicy.Use use = spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.STAY;
         return switch (spec.treatment()) {
             case EVERY, SCAN -> false;
-            case CHANNEL -> Endpoint.of(Planner.ownerOf(table, keys.get(0))).equals(Endpoint.of(node));
+            case CHANNEL ->
+                Endpoint.of(planner.channelNode(table, spec, request)).equals(Endpoint.of(node));
             default ->
                 keys.isEmpty()
                         ? !spec.isScript()

@@ -178,10 +178,10 @@ public final class Planner {
 
     /** The route of each key. Each is hashed once. */
     private List<Route.To> routes(RoutingTable table, CommandSpec spec, Request request, KeyPolicy.Use use) {
-        findKeys(spec, request);
         if (spec.treatment() == Treatment.CHANNEL) {
-            return List.of(new Route.To(require(ownerOf(table, placedName(spec, request))), null));
+            return List.of(new Route.To(require(channelNode(table, spec, request)), null));
         }
+        findKeys(spec, request);
         if (keys.size() == 0 && spec.isScript()) {
             awaitSwitch(table);
         }
@@ -196,14 +196,14 @@ public final class Planner {
         return routes;
     }
 
-    /** A message on a notification channel goes to the owner of its key, because subscribers get none from other nodes. */
-    private byte[] placedName(CommandSpec spec, Request request) {
+    /** The node of a command on a channel. A notification goes to its key's owner, because subscribers hear no other node. */
+    public Node channelNode(RoutingTable table, CommandSpec spec, Request request) {
+        findKeys(spec, request);
         byte[] channel = copy(request, keys.argument(0));
-        if (channel.length == 0 || channel[0] != '_' || !spec.name().equals("publish")) {
-            return channel;
-        }
-        byte[] key = Notifications.keyOf(new String(channel, StandardCharsets.ISO_8859_1), () -> copy(request, 2));
-        return key == null ? channel : key;
+        byte[] key = spec.name().equals("publish")
+                ? Notifications.keyOf(new String(channel, StandardCharsets.ISO_8859_1), () -> copy(request, 2))
+                : null;
+        return ownerOf(table, key == null ? channel : key);
     }
 
     private static Route.To served(Route route) {

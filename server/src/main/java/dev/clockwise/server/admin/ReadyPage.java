@@ -1,6 +1,7 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.RoutingTable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,7 +33,8 @@ final class ReadyPage implements Page {
             if (cluster.draining().getAsBoolean()) {
                 return "it is draining: clients that are there get their replies, and no others are accepted";
             }
-            if (cluster.fleet().table().isOverdue()) {
+            RoutingTable table = cluster.fleet().table();
+            if (table.isOverdue() && table.isSwitching()) {
                 return "a move holds keys past its deadline, and this router cannot end it: check its access to the store, or run clockwise move --cancel";
             }
             if (states.isEmpty()) {
