@@ -240,10 +240,10 @@ public final class MoveCommand implements Callable<Integer> {
     /** The end is told before the signal is closed, because after Ctrl-C the process ends there. */
     @SuppressWarnings("try") // the signal is only to be caught meanwhile
     private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
-        Revision before = source.current();
         MoveProgress progress = new MoveProgress(terminal, named);
         try (Mover mover = Mover.open(source, options.withProgress(progress));
                 EndSignal signal = new EndSignal(mover::stop)) {
+            Revision before = source.current();
             Outcome outcome;
             try (progress) {
                 outcome = keepingComments(origin, before, () -> work.apply(mover), progress::line);

@@ -118,7 +118,9 @@ final class MoveText {
         boolean moved = outcome.end() == Outcome.End.MOVED;
         String deleted = "Deleted " + Wording.plural(outcome.removed(), "leftover key") + ".";
         if (outcome.revision().equals(before)) {
-            terminal.line(Styled.bold(moved ? "Nothing to move. " : "No move is under way. "), deleted);
+            terminal.line(
+                    Styled.bold(moved ? "Nothing to move. " : "No move is under way. "),
+                    "The nodes of version " + before.version() + " serve. " + deleted);
             return;
         }
         terminal.line();

@@ -30,6 +30,10 @@ public final class Mover implements AutoCloseable {
     private final MoveOptions options;
     private final Environment environment;
     private final Waits waits;
+
+    /** What the caller knew. A cancel is meant for its move. */
+    private final Revision first;
+
     private @Nullable EventLoops own;
 
     /** A mover in an environment that stays the caller's.  */
@@ -38,6 +42,7 @@ public final class Mover implements AutoCloseable {
         this.options = options;
         this.environment = environment;
         this.waits = new Waits(environment, waiting);
+        this.first = source.current();
     }
 
     /** A mover with an event loop of its own. The source stays the caller's. */
@@ -84,6 +89,13 @@ public final class Mover implements AutoCloseable {
     private Outcome cancel(boolean forced) {
         return run(job -> {
             Revision found = job.document().read();
+            if (first.next().isPresent() && !LastMove.same(found.topology(), first.topology())) {
+                return end(
+                        job,
+                        End.OVERTAKEN,
+                        job.document().changed(found)
+                                + ", so the new owners serve and nothing was cancelled: to go back, use --reverse");
+            }
             List<Topology> named = List.of(found.topology(), found.next().orElse(found.topology()));
             return end(job, End.CANCELLED, clear(job, found, new Trust(named, forced)));
         });

@@ -117,6 +117,9 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
 
     /** A member of a cluster does not even let the greeting read the fence. */
     private static Finding noAnswer(Node node, String problem) {
+        if (problem.contains("NOPERM")) {
+            return new Finding(Finding.Level.REFUSED, "rights", problem + ": allow that for the user in its address");
+        }
         return problem.matches(".*(CLUSTERDOWN|MOVED) .*")
                 ? Checks.cluster(node)
                 : new Finding(Finding.Level.REFUSED, "no-answer", problem);
@@ -203,7 +206,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
         long hold = last.version();
         Sides sides = Sides.of(MovingKeys.of(last.topology(), last.next().orElseThrow()));
         try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
-            boolean originalsLeft = present.completes(last)
+            boolean originalsLeft = present.version() == hold + 1
                     || sides.givers().stream()
                             .filter(node -> taking.contains(MovingKeys.server(node)))
                             .anyMatch(node -> nodes.line(node)

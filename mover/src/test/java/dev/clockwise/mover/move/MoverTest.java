@@ -279,6 +279,27 @@ class MoverTest {
         assertThat(findingsOfMoveTo(two)).contains("not-empty").doesNotContain("only copies");
     }
 
+    @Test
+    void norAreTheyAfterARouterHasEndedItsHold() {
+        assertEnds(End.MOVED, move(three));
+        die(Step.SWITCH, two);
+        publish(source.current().topology(), "router: the hold is past its deadline");
+        assertThat(findingsOfMoveTo(two)).contains("not-empty").doesNotContain("only copies");
+    }
+
+    @Test
+    void aCancelThatComesTooLateSaysSo() {
+        List<Mover> cancelling = new ArrayList<>();
+        faults.put(Step.SWITCH, mover -> cancelling.add(Mover.open(source, MoveOptions.of("cancel"))));
+        assertEnds(End.MOVED, move(three));
+        try (Mover late = cancelling.get(0)) {
+            Outcome outcome = late.cancel();
+            assertThat(outcome.end()).isEqualTo(End.OVERTAKEN);
+            assertThat(outcome.problem()).contains("nothing was cancelled", "--reverse");
+        }
+        assertServes(three);
+    }
+
     private String findingsOfMoveTo(Topology after) {
         return Preflight.of(source, source.current(), after, false, MoverTest::patient)
                 .findings()

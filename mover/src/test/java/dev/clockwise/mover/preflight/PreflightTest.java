@@ -185,7 +185,8 @@ class PreflightTest {
         "-config, WARNING unchecked, CONFIG GET",
         "-config -bgsave, RISK persistence, BGSAVE",
         "-bgsave, RISK persistence, BGSAVE",
-        "-multi, WARNING unchecked, MULTI"
+        "-multi, WARNING unchecked, MULTI",
+        "-@dangerous, REFUSED rights, INFO"
     })
     void aCheckThatCannotBeMadeSaysSo(String rules, String finding, String command) throws Exception {
         assertThat(told(check(server("--save", "3600 1"), allowing("&* +@all " + rules, "--save", "3600 1"))))
