@@ -157,9 +157,9 @@ class MoveUnderTrafficTest {
     void aFleetGoesFromTheRingOfTwemproxyToSlots() throws Exception {
         List<String> keys =
                 IntStream.range(0, 1000).mapToObj(i -> "session:" + i * 7919).toList();
-        try (RedisServer a = RedisServer.start();
-                RedisServer b = RedisServer.start();
-                RedisServer c = RedisServer.start()) {
+        try (RedisServer a = RedisServer.start("--maxmemory", "100mb");
+                RedisServer b = RedisServer.start("--maxmemory", "100mb");
+                RedisServer c = RedisServer.start("--maxmemory", "100mb")) {
             Path pool = writeByTwemproxy(keys, List.of(a, b, c));
             CommandRun.of(
                     "import",
