@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -139,8 +140,7 @@ final class History {
                 throw new IOException("it has no document");
             }
             Optional<Instant> when = parts[0].isEmpty() ? Optional.empty() : Optional.of(Instant.parse(parts[0]));
-            Revision revision =
-                    TopologyDocument.parseRevision(parts[3].getBytes(StandardCharsets.UTF_8), "its document");
+            Revision revision = TopologyDocument.parseRevision(document(text), "its document");
             return Optional.of(new HistoryEntry(when, line(parts[1]), line(parts[2]), revision));
         } catch (IOException | DateTimeException | DocumentException e) {
             LOG.warn(
@@ -150,6 +150,15 @@ final class History {
                     e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** The bytes behind the three lines of an entry's head. A document that a person saved need not be UTF-8. */
+    private static byte[] document(byte[] entry) {
+        int start = 0;
+        for (int lines = 0; lines < 3; start++) {
+            lines += entry[start] == '\n' ? 1 : 0;
+        }
+        return Arrays.copyOfRange(entry, start, entry.length);
     }
 
     private static byte[] pack(HistoryEntry entry, byte[] document) {

@@ -1,5 +1,7 @@
 package dev.clockwise.topology;
 
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -45,11 +47,18 @@ final class KnownDocuments {
     private final Deque<Known> known = new ArrayDeque<>();
     private @Nullable Hold hold;
 
+    /** A damaged document may be replaced too. */
+    private static DocumentFormat formatOf(byte[] document) {
+        try {
+            return DocumentFormat.of(DocumentFile.text(document, "the present document"));
+        } catch (DocumentException e) {
+            return DocumentFormat.YAML;
+        }
+    }
+
     /** The document of a revision, in the format of the one before it. */
     byte[] write(Revision revision, Store.@Nullable Content before) {
-        DocumentFormat format = before == null
-                ? DocumentFormat.YAML
-                : DocumentFormat.of(new String(before.bytes(), StandardCharsets.UTF_8));
+        DocumentFormat format = before == null ? DocumentFormat.YAML : formatOf(before.bytes());
         for (Known each : known) {
             if (each.format() == format && each.revision().equals(revision)) {
                 return each.bytes();

@@ -28,14 +28,26 @@ public final class DocumentFile {
             throw new DocumentException(name, "must be a file (was a directory): name a file in it");
         }
         try (InputStream in = Files.newInputStream(file)) {
+            if (Files.isRegularFile(file) && Files.size(file) > TopologyDocument.MAX_BYTES) {
+                throw DocumentText.tooLong(name, Files.size(file));
+            }
             byte[] bytes = in.readNBytes(TopologyDocument.MAX_BYTES + 1);
             if (bytes.length > TopologyDocument.MAX_BYTES) {
-                throw DocumentText.tooLong(name, Math.max(bytes.length, Files.size(file)));
+                throw DocumentText.tooLong(name, bytes.length);
             }
             return bytes;
         } catch (IOException e) {
             throw new DocumentException(name, "cannot be read: " + reason(e), e);
         }
+    }
+
+    /**
+     * The text in the bytes of a document, unpacked and decoded, with {@code \n} as its only line end.
+     *
+     * @throws DocumentException if they are too large or damaged
+     */
+    public static String text(byte[] bytes, String name) {
+        return DocumentText.decode(bytes, name);
     }
 
     /** What went wrong with a file, for people, without its path. */

@@ -1,5 +1,7 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.topology.text.SavedText;
+
 /** How a topology document is spelled. Both formats hold the same fields. */
 public enum DocumentFormat {
     /** YAML 1.2, without anchors, tags and merge keys. */
@@ -13,7 +15,7 @@ public enum DocumentFormat {
     public static DocumentFormat of(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c != ' ' && c != '\n' && c != '\r' && c != '\t' && c != '\ufeff') {
+            if (c != ' ' && c != '\n' && c != '\r' && c != '\t' && c != '\ufeff' && !SavedText.isNoBreakSpace(c)) {
                 return c == '{' ? JSON : YAML;
             }
         }

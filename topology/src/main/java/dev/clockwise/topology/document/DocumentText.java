@@ -1,9 +1,7 @@
 package dev.clockwise.topology.document;
 
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CoderResult;
-import java.nio.charset.StandardCharsets;
+import dev.clockwise.topology.text.SavedText;
+import java.io.IOException;
 import java.util.Locale;
 
 /** Turns bytes into text, and refuses what is no text. */
@@ -15,12 +13,11 @@ final class DocumentText {
         if (bytes.length > TopologyDocument.MAX_BYTES) {
             throw tooLong(name, bytes.length);
         }
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        // The replacement character may stand in the document itself, too.
-        if (text.indexOf('\ufffd') >= 0) {
-            requireUtf8(bytes, name);
+        try {
+            return SavedText.decode(bytes, TopologyDocument.MAX_BYTES);
+        } catch (IOException e) {
+            throw new DocumentException(name, "cannot be read: " + e.getMessage());
         }
-        return text;
     }
 
     static DocumentException tooLong(String name, long length) {
@@ -35,39 +32,24 @@ final class DocumentText {
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
-    private static void requireUtf8(byte[] bytes, String name) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(8192);
-        var decoder = StandardCharsets.UTF_8.newDecoder();
-        CoderResult result;
-        do {
-            out.clear();
-            result = decoder.decode(in, out, true);
-        } while (result.isOverflow());
-        if (result.isError()) {
-            int offset = in.position();
-            throw place(new String(bytes, 0, offset, StandardCharsets.UTF_8), name)
-                    .error(String.format(
-                            Locale.ROOT,
-                            "a document must be in UTF-8 (byte 0x%02x at offset %d is not): save it in that encoding",
-                            bytes[offset] & 0xff,
-                            offset));
-        }
-    }
-
-    /** Refuses control characters and halves of surrogate pairs. */
+    /** Refuses bytes that are not UTF-8, control characters and halves of surrogate pairs. */
     static void requireText(String text, String name) {
         for (int i = 0; i < text.length(); i++) {
             if (!isText(text, i)) {
                 int c = text.charAt(i);
-                throw place(text.substring(0, i), name)
-                        .error(String.format(
-                                Locale.ROOT,
-                                "a document must be plain text (was U+%04X): remove it, or write it"
-                                        + " as \\u%04x in double"
-                                        + " quotes",
-                                c,
-                                c));
+                Place place = place(text.substring(0, i), name);
+                if (SavedText.isStrayByte(c)) {
+                    throw place.error("a document must be in UTF-8 (byte "
+                            + SavedText.strayByte(Character.toString(c)).orElseThrow()
+                            + " is not): save it in that encoding");
+                }
+                throw place.error(String.format(
+                        Locale.ROOT,
+                        "a document must be plain text (was U+%04X): remove it, or write it"
+                                + " as \\u%04x in double"
+                                + " quotes",
+                        c,
+                        c));
             }
         }
     }

@@ -36,6 +36,10 @@ final class JsonTokens implements Tokens {
             + "|: enable `[^`]*` to allow"
             + "| \\(code [0-9]+\\)");
 
+    private static final Pattern LEADING_COMMENT = Pattern.compile("\\s*+/[/*]");
+
+    private static final Pattern AT_COMMENT = Pattern.compile("Unexpected character \\('[/#]'");
+
     private final String document;
     private final JsonParser parser;
     private final DocumentKind kind;
@@ -46,12 +50,22 @@ final class JsonTokens implements Tokens {
         this.parser = (kind == DocumentKind.FOREIGN ? LENIENT : FACTORY).createParser(ObjectReadContext.empty(), text);
     }
 
+    /** Whether a text begins with a comment that only JSON could be meant to follow. */
+    static boolean beginsWithComment(String text) {
+        return LEADING_COMMENT.matcher(text).lookingAt();
+    }
+
     @Override
     public Token next() {
         try {
             JsonToken token = parser.nextToken();
             return token == null ? Token.of(Token.Kind.END, place(parser.currentLocation())) : token(token);
         } catch (JacksonException e) {
+            if (kind != DocumentKind.FOREIGN
+                    && AT_COMMENT.matcher(e.getOriginalMessage()).lookingAt()) {
+                throw place(e.getLocation())
+                        .error("JSON has no comments (one begins here): remove it, or write the document in YAML", e);
+            }
             String why = kind == DocumentKind.SETTINGS
                     ? ""
                     : ": " + JARGON.matcher(e.getOriginalMessage()).replaceAll("");

@@ -36,7 +36,11 @@ public final class SettingsDocument {
      * @throws DocumentException if it is malformed, no mapping, or of another version
      */
     public static Mapping parse(String document, String name, String kind) {
-        ValueReader values = new ValueReader(Tokens.of(document, name, DocumentKind.SETTINGS), MAX_DEPTH);
+        return Tokens.read(document, name, DocumentKind.SETTINGS, tokens -> fields(tokens.get(), kind));
+    }
+
+    private static Mapping fields(Tokens tokens, String kind) {
+        ValueReader values = new ValueReader(tokens, MAX_DEPTH);
         String remedy = ": begin it with clockwise: " + TopologyReader.VERSION;
         Token root = values.next();
         if (root.kind() == Token.Kind.END) {

@@ -39,7 +39,7 @@ public final class TopologyDocument {
     }
 
     /**
-     * The topology in a document of UTF-8, with or without a byte order mark.
+     * The topology in a document of UTF-8 or UTF-16, with or without a byte order mark, plain or in gzip.
      *
      * @param name what messages call the document
      * @throws DocumentException if it holds no topology
@@ -58,7 +58,7 @@ public final class TopologyDocument {
     }
 
     /**
-     * All that a document of UTF-8 says: also its version, state and next topology.
+     * All that the bytes of a document say: also its version, state and next topology.
      *
      * @throws DocumentException if it holds no topology
      */
@@ -80,7 +80,12 @@ public final class TopologyDocument {
     }
 
     private static Revision parseText(String document, String name) {
-        return new TopologyReader(Tokens.of(document, name, DocumentKind.TOPOLOGY)).read();
+        return Tokens.read(document, name, DocumentKind.TOPOLOGY, tokens -> {
+            if (document.length() >= NodeCensus.SHORTEST) {
+                NodeCensus.require(tokens.get());
+            }
+            return new TopologyReader(tokens.get()).read();
+        });
     }
 
     /**

@@ -140,14 +140,14 @@ final class TopologyReader {
 
     /** Refuses another version of the format than this program reads. */
     static void requireVersion(Value value) {
-        boolean known = value instanceof Scalar scalar
-                && !scalar.quoted()
-                && scalar.text().equals(Integer.toString(VERSION));
-        if (!known) {
+        String expected = VERSION + ", the version of the format that this program reads";
+        String text = value instanceof Scalar scalar ? scalar.text() : "";
+        if (UnquotedText.isInteger(text) && !text.equals(Integer.toString(VERSION))) {
             throw value.isNot(
-                    "clockwise",
-                    VERSION + ", the version of the format that this program reads",
-                    ": use a newer program, or write the document in version " + VERSION);
+                    "clockwise", expected, ": use a newer program, or write the document in version " + VERSION);
+        }
+        if (!UnquotedText.isInteger(text) || ((Scalar) value).quoted()) {
+            throw value.isNot("clockwise", expected, ": write it in digits, without quotes");
         }
     }
 
@@ -156,11 +156,6 @@ final class TopologyReader {
             values.read(first).sequence("nodes");
         }
         for (Token next = values.next(); next.kind() != Token.Kind.SEQUENCE_END; next = values.next()) {
-            if (nodes.size() + waiting.size() == TopologyDocument.MAX_NODES) {
-                throw next.place()
-                        .error("a topology has at most " + TopologyDocument.MAX_NODES
-                                + " nodes (here is one more): divide it into several");
-            }
             Mapping fields = values.read(next).mapping("a node");
             if (seen.containsKey("placement")) {
                 add(fields);
@@ -181,9 +176,7 @@ final class TopologyReader {
         }
         points += node.points().size();
         if (points > TopologyDocument.MAX_POINTS) {
-            throw placed.points()
-                    .error("the nodes of a topology name at most " + TopologyDocument.MAX_POINTS
-                            + " points together (here are more): name fewer");
+            throw NodeCensus.tooManyPoints(placed.points());
         }
         nodes.add(placed);
     }

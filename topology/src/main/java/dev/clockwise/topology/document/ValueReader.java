@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ValueReader {
 
     /** The greatest depth of collections within one part of a topology document. */
-    private static final int MAX_DEPTH = 3;
+    static final int MAX_DEPTH = 3;
 
     /** The greatest number of values in one part: a node with its given points, say. */
     static final int MAX_VALUES = 1 << 20;

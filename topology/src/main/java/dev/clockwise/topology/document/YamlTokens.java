@@ -13,6 +13,8 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlVersionException;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.Scanner;
+import org.snakeyaml.engine.v2.scanner.ScannerImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /** Reads YAML. Only foreign documents may have anchors, aliases, tags and values of several lines. */
@@ -37,11 +39,19 @@ final class YamlTokens implements Tokens {
         this.document = document;
         this.kind = kind;
         this.last = new Place(document, 1, 1);
-        LoadSettings settings = LoadSettings.builder()
+        this.parser = new ParserImpl(settings(text), scanner(text));
+    }
+
+    static Scanner scanner(String text) {
+        LoadSettings settings = settings(text);
+        return new ScannerImpl(settings, new StreamReader(settings, text));
+    }
+
+    private static LoadSettings settings(String text) {
+        return LoadSettings.builder()
                 .setBufferSize(Math.min(BUFFER, text.length() + 1))
                 .setCodePointLimit(Integer.MAX_VALUE)
                 .build();
-        this.parser = new ParserImpl(settings, new StreamReader(settings, text));
     }
 
     @Override

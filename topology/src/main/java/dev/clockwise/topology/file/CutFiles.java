@@ -3,6 +3,7 @@ package dev.clockwise.topology.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -24,9 +25,9 @@ public final class CutFiles {
     public static Revision parse(byte[] bytes, String file, int nodesInUse) {
         Revision found = TopologyDocument.parseRevision(bytes, file);
         boolean atBlock = bytes.length % BLOCK == 0;
-        boolean inLine =
-                bytes[bytes.length - 1] != '\n' && found.topology().nodes().size() < nodesInUse;
-        if ((atBlock || inLine) && DocumentFormat.of(new String(bytes, UTF_8)) == DocumentFormat.YAML) {
+        String text = DocumentFile.text(bytes, file);
+        boolean inLine = !text.endsWith("\n") && found.topology().nodes().size() < nodesInUse;
+        if ((atBlock || inLine) && DocumentFormat.of(text) == DocumentFormat.YAML) {
             String sign = atBlock
                     ? "its " + bytes.length + " bytes end with a block of the disk"
                     : "it has fewer nodes, and its last line has no end";

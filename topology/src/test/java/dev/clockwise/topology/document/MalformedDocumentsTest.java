@@ -85,16 +85,12 @@ class MalformedDocumentsTest {
     }
 
     @Test
-    void bytesThatAreNoUtf8AreNamedWithTheirOffset() {
+    void bytesThatAreNoUtf8AreNamedWithTheirPlace() {
         assertThat(refused("clockwise: 1\nnodes: [ { id: caf\u00e9 } ]\n".getBytes(StandardCharsets.ISO_8859_1)))
-                .isEqualTo("topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 at offset 31 is not): save it in"
+                .isEqualTo("topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 is not): save it in"
                         + " that encoding");
-        assertThat(refused("clockwise: 1\n".getBytes(StandardCharsets.UTF_16)))
-                .isEqualTo(
-                        "topology.yaml:1:1: a document must be in UTF-8 (byte 0xfe at offset 0 is not): save it in that"
-                                + " encoding");
-        byte[] cutOff = Arrays.copyOf("# \ud83d\ude00".getBytes(StandardCharsets.UTF_8), 4);
-        assertThat(refused(cutOff)).contains("byte 0xf0 at offset 2");
+        byte[] cutOff = Arrays.copyOf("a \ud83d\ude00".getBytes(StandardCharsets.UTF_8), 4);
+        assertThat(refused(cutOff)).startsWith("topology.yaml:1:3: a document must be in UTF-8 (byte 0xf0 ");
     }
 
     @Test

@@ -1,0 +1,162 @@
+package dev.clockwise.topology.document;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.testkit.SavedForm;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.file.CutFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A document means the same however an editor saved it, or a web page showed it. */
+class SavedDocumentsTest {
+
+    private static final String YAML = """
+            clockwise: 1
+            # two racks 🙂
+            nodes:
+              - id: münchen
+                zone: south # the first
+              - { id: kiel, weight: 2 }
+            """;
+
+    private static final String JSON = """
+            {"clockwise": 1, "nodes": [
+              {"id": "münchen", "zone": "south"}, {"id": "kiel", "weight": 2}]}
+            """;
+
+    private static final Topology MEANT =
+            Topology.of(Node.of("münchen").withZone("south"), Node.of("kiel").withWeight("2"));
+
+    @TempDir
+    Path folder;
+
+    private static Topology parse(byte[] document) {
+        return TopologyDocument.parse(document, "t");
+    }
+
+    private static List<String> ids(String document) {
+        return parse(document.getBytes(UTF_8)).nodes().stream().map(Node::id).toList();
+    }
+
+    private void assertBothReadersTake(byte[] document) throws IOException {
+        Path file = Files.write(folder.resolve("saved"), document);
+        assertThat(TopologyDocument.read(file)).isEqualTo(MEANT);
+        Value first = SettingsDocument.read(file, "settings")
+                .require("it", "nodes")
+                .sequence("nodes")
+                .items()
+                .get(0);
+        assertThat(first.mapping("it").require("it", "id").text("id")).isEqualTo("münchen");
+    }
+
+    @ParameterizedTest
+    @EnumSource(SavedForm.class)
+    void everyFormIsReadLikeTheCleanFile(SavedForm form) throws IOException {
+        assertBothReadersTake(form.of(YAML));
+        assertBothReadersTake(form.of(JSON));
+    }
+
+    static Stream<String> otherBlanks() {
+        return Stream.of(
+                YAML.replace(": ", ":\t"),
+                YAML.replace("\n", "\t\n"),
+                YAML.replace("\n", "\n\t\n"),
+                YAML.replace("# two", "\t# two").replace(" # the", "\t# the"),
+                YAML.replace(": 1", ":\u00a0 1"),
+                YAML.replace("  ", "\u00a0\u00a0"),
+                YAML.replace(' ', '\u00a0'),
+                YAML.replace(' ', '\u202f').replace("\n", "\t\n"),
+                JSON.replace(' ', '\t'),
+                "\u00a0" + JSON.replace(' ', '\u00a0'));
+    }
+
+    @ParameterizedTest
+    @MethodSource("otherBlanks")
+    void tabsAndNoBreakSpacesSeparateLikeSpaces(String document) throws IOException {
+        assertBothReadersTake(document.getBytes(UTF_8));
+    }
+
+    @Test
+    void idsKeepTheirBlanks() {
+        String nodes = "nodes:\n  - id: a\u00a0b\n  - id: c\td\n  - id: \"\u00a0e\t\"\n";
+        assertThat(ids("clockwise: 1\n" + nodes)).containsExactly("a\u00a0b", "c\td", "\u00a0e\t");
+        assertThat(ids("clockwise:\u00a01\t\n" + nodes)).containsExactly("a\u00a0b", "c\td", "\u00a0e\t");
+        assertThat(ids("clockwise: 1\nnodes:\n  - id: \u00a0a\u00a0\n")).containsExactly("\u00a0a\u00a0");
+        assertThat(ids("{\t\"clockwise\":\u00a01,\n\t\"nodes\":[{\"id\":\"a\\/\u00a0\"}]}"))
+                .containsExactly("a/\u00a0");
+    }
+
+    @Test
+    void aFaultBehindNoBreakSpacesIsToldAsInTheCleanFile() {
+        assertThatThrownBy(() -> ids(YAML.replace("weight", "wieght").replace(' ', '\u00a0')))
+                .hasMessageStartingWith("t:6:17: unknown field \"wieght\"");
+    }
+
+    @Test
+    void aStrayByteIsHarmlessOnlyInAComment() throws IOException {
+        String bytes = new String(YAML.getBytes(UTF_8), ISO_8859_1);
+        assertBothReadersTake(
+                bytes.replace("two", "tw\u00f6").replace("first", "\u00e9").getBytes(ISO_8859_1));
+        for (String id : List.of("kiel\u00e9", "\u00e9kiel", "\"kiel #\u00e9\"", "kiel#\u00e9")) {
+            assertThatThrownBy(() -> parse(bytes.replace("kiel", id).getBytes(ISO_8859_1)))
+                    .hasMessageStartingWith("t:6:")
+                    .hasMessageContaining("must be in UTF-8 (byte 0xe9");
+        }
+    }
+
+    @Test
+    void jsonHasNoComments() {
+        for (String document :
+                List.of("// ours\n" + JSON, "/* ours */" + JSON, JSON + "// end\n", JSON.replace("[\n", "[ # all\n"))) {
+            assertThatThrownBy(() -> ids(document)).hasMessageContaining("JSON has no comments");
+            assertThatThrownBy(() -> SettingsDocument.parse(document, "s", "settings"))
+                    .hasMessageContaining("JSON has no comments");
+        }
+    }
+
+    @Test
+    void aDamagedArchiveIsNamed() {
+        assertThatThrownBy(() -> parse(Arrays.copyOf(SavedForm.GZIP.of(YAML), 30)))
+                .isInstanceOf(DocumentException.class)
+                .hasMessageContaining("gzip data is damaged");
+    }
+
+    @ParameterizedTest
+    @EnumSource(SavedForm.class)
+    void aSavedFileKeepsItsFormatAndItsHistoryWhenItChanges(SavedForm form) throws IOException {
+        for (String document : List.of(YAML, JSON)) {
+            Path file = Files.createTempDirectory(folder, "store").resolve("t");
+            Files.write(file, form.of(document));
+            try (TopologySource source = TopologySource.open(file)) {
+                Revision next = source.current().then(MEANT.plus(Node.of("ulm")));
+                source.propose(1, next, "test").toCompletableFuture().join();
+                assertThat(source.history(0, 2))
+                        .extracting(HistoryEntry::revision)
+                        .containsExactlyInAnyOrder(Revision.of(MEANT), next);
+            }
+            assertThat(DocumentFormat.of(Files.readString(file))).isEqualTo(DocumentFormat.of(document));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = SavedForm.class, names = "NO_LAST_LINE_END", mode = EnumSource.Mode.EXCLUDE)
+    void aWholeFileWithFewerNodesDoesNotSeemCutOff(SavedForm form) {
+        assertThat(CutFiles.parse(form.of(YAML), "t", 3).topology()).isEqualTo(MEANT);
+    }
+}
