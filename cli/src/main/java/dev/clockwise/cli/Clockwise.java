@@ -80,9 +80,10 @@ public final class Clockwise implements Runnable {
         } catch (Output.ReaderGone | Fault e) {
             code = fault(terminal, command, e, arguments);
         } catch (OutOfMemoryError e) {
-            terminal.tell("clockwise: not enough memory (was limited to "
-                    + (Runtime.getRuntime().maxMemory() >> 20)
-                    + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or lower points or weights");
+            terminal.tell(
+                    "clockwise: not enough memory (was limited to "
+                            + (Runtime.getRuntime().maxMemory() >> 20)
+                            + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or use fewer nodes, or lower points or weights");
             code = Exit.FAULT;
         }
         terminal.error().flush();
@@ -127,7 +128,7 @@ public final class Clockwise implements Runnable {
                 topology.verbs(terminal).forEach(line::addSubcommand);
             }
         }
-        root.registerConverter(TopologyName.class, TopologyName::new);
+        root.registerConverter(TopologyName.class, name -> new TopologyName(name, terminal.in()));
         root.registerConverter(Path.class, Clockwise::file);
         root.setOut(help);
         root.setErr(new PrintWriter(terminal.error(), true, StandardCharsets.UTF_8));

@@ -64,6 +64,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.nio.channels",
                         "java.nio.charset",
                         "java.nio.file..",
+                        "java.text",
                         "java.time..",
                         "java.util",
                         "java.util.concurrent..",

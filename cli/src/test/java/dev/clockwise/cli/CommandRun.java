@@ -49,6 +49,17 @@ record CommandRun(int code, byte[] out, String err) {
         return run(new ByteArrayInputStream(new byte[0]), true, arguments);
     }
 
+    /** Runs with a pipe for standard input, and a screen for standard output. */
+    static CommandRun onScreen(InputStream in, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        PrintStream error = new PrintStream(err, true, StandardCharsets.UTF_8);
+        int code = Clockwise.run(
+                new Terminal(in, new Output(out), error, false, true, true, 100, () -> 0, (time, task) -> () -> {}),
+                arguments);
+        return new CommandRun(code, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+    }
+
     /** Runs with a screen of so many columns. */
     static CommandRun onColumns(int columns, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

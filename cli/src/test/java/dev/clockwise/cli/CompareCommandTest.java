@@ -12,13 +12,19 @@ import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.terminal.Output;
+import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.topology.document.TopologyDocument;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -392,5 +398,31 @@ class CompareCommandTest {
                 .get("advice");
         assertThat(advice.get("keep").asBoolean()).isTrue();
         assertThat(advice.get("reason").asString()).doesNotContain("while jump");
+    }
+
+    @Test
+    void aTerminalIsToldWhichPlacementIsWorkedOn() {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        long[] now = {0};
+        Terminal terminal = new Terminal(
+                InputStream.nullInputStream(),
+                new Output(OutputStream.nullOutputStream()),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                false,
+                false,
+                true,
+                100,
+                () -> now[0] += 300_000_000L,
+                (nanoseconds, task) -> {
+                    if (nanoseconds == 0) {
+                        task.run();
+                    }
+                    return () -> {};
+                });
+        assertThat(Clockwise.run(terminal, "compare", "--nodes", "a,b,c")).isZero();
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .doesNotContain("building rendezvous")
+                .contains("building modulo (9 of 9)…", "measuring rendezvous (1 of 9)…")
+                .endsWith("\r\u001b[K");
     }
 }

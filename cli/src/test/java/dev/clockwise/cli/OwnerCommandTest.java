@@ -60,7 +60,7 @@ class OwnerCommandTest {
                 input.write('\n'); // the last line has none
             }
         }
-        CommandRun run = CommandRun.withInput(input.toByteArray(), "owner", "--nodes", "a,b,c");
+        CommandRun run = CommandRun.withInput(input.toByteArray(), "owner", "--nodes", "a,b,c", "--raw");
         assertThat(run.out()).isEqualTo(expected.toByteArray());
     }
 
@@ -96,7 +96,7 @@ class OwnerCommandTest {
                     return -1;
                 }
                 for (int i = 0; i < length; i++) {
-                    boolean ends = (left - i) % 16 == 0;
+                    boolean ends = (left - i) % 16 == 1;
                     into[offset + i] = ends ? (byte) '\n' : (byte) 'k';
                     given[0] += ends ? 1 : 0;
                 }
@@ -131,7 +131,7 @@ class OwnerCommandTest {
     @Test
     void jsonHasOneObjectALine() {
         byte[] input = {'u', '\n', (byte) 0xff, (byte) 0xfe, '\n', '\n'};
-        List<JsonNode> lines = CommandRun.withInput(input, "owner", "--nodes", "a,b,c", "-n", "2", "--json")
+        List<JsonNode> lines = CommandRun.withInput(input, "owner", "--nodes", "a,b,c", "-n", "2", "--json", "--raw")
                 .jsonLines();
         assertThat(lines).hasSize(3);
         assertThat(lines.get(0).get("key").asString()).isEqualTo("u");

@@ -106,13 +106,31 @@ final class Scores {
 
     /** The node that ranks next after {@code node}, which must not be the last. O(nodes). */
     int after(long number, int node) {
+        long own = draw(number, node);
         int next = -1;
+        long nextDraw = 0;
         for (int i = 0; i < seeds.length; i++) {
-            if (isBefore(number, node, i) && (next < 0 || isBefore(number, i, next))) {
+            long draw = draw(number, i);
+            if ((next < 0 || isBefore(draw, i, nextDraw, next)) && isBefore(own, node, draw, i)) {
                 next = i;
+                nextDraw = draw;
             }
         }
         return next;
+    }
+
+    /** The node that ranks first among all but {@code node}. There must be another. O(nodes). */
+    int firstWithout(long number, int node) {
+        int best = node == 0 ? 1 : 0;
+        long bestDraw = draw(number, best);
+        for (int i = best + 1; i < seeds.length; i++) {
+            long draw = draw(number, i);
+            if (i != node && isBefore(draw, i, bestDraw, best)) {
+                best = i;
+                bestDraw = draw;
+            }
+        }
+        return best;
     }
 
     /**

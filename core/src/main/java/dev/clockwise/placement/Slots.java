@@ -87,6 +87,14 @@ public final class Slots implements Arcs {
         return scores.list(owners[cell], cell, copies);
     }
 
+    /**
+     * The number of the node that ranks first for a slot among all but its owner. Without zones, that is the second of
+     * its preference list. O(nodes), and it allocates nothing.
+     */
+    public int heirNumber(int cell) {
+        return scores.firstWithout(cell, owners[cell]);
+    }
+
     @Override
     public List<Node> nodes() {
         return members.active();

@@ -4,6 +4,8 @@ import dev.clockwise.Balance;
 import dev.clockwise.KeyBalance;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Phase;
@@ -34,8 +36,14 @@ public final class BalanceCommand implements Callable<Integer> {
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
 
-    @Option(names = "--keys", paramLabel = "FILE", description = "Count these keys too, one a line.")
+    @Option(
+            names = "--keys",
+            paramLabel = "FILE",
+            description = "Count these keys too, one a line; - for standard input.")
     private @Nullable Path keys;
+
+    @Mixin
+    private RawOption raw = new RawOption();
 
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
@@ -50,7 +58,7 @@ public final class BalanceCommand implements Callable<Integer> {
         KeyBalance counter = null;
         if (keys != null) {
             KeyTally tally = new KeyTally(placement);
-            KeyLines.count(keys, terminal, KeyLines.threads(), tally);
+            KeyLines.count(KeySource.of(keys, raw), terminal, KeyLines.threads(), tally);
             counter = tally.balance();
         }
         Balance balance = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));

@@ -18,6 +18,7 @@ interface Check {
                 new SizeCheck(),
                 new VanishingWeightCheck(),
                 new IdCheck(),
+                new SpellingCheck(),
                 new AddressCheck(),
                 new HeadroomCheck(),
                 new PointsCheck(),

@@ -3,7 +3,10 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.Numbers;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
@@ -74,7 +77,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = "A log of accesses: a key a line, once for each access.")
+            description = "A log of accesses: a key a line, once for each access; - for standard input.")
     private @Nullable Path keys;
 
     @Option(
@@ -82,6 +85,9 @@ public final class CheckCommand implements Callable<Integer> {
             paramLabel = "NAME,…",
             description = "Findings that are known and fine: shown, not counted.")
     private List<String> accepted = List.of();
+
+    @Mixin
+    private RawOption raw = new RawOption();
 
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
@@ -103,7 +109,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
         Placement placement = TopologyOptions.place(terminal, named.topology());
         Balance shares = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));
-        KeyReport accesses = keys == null ? null : count(keys, placement, shares);
+        KeyReport accesses = keys == null ? null : count(KeySource.of(keys, raw), placement, shares);
         CheckInput input = new CheckInput(topology.words(), placement, shares, wanted, used, sizeOf, accesses, null);
         CheckReport report =
                 Phase.of(terminal, "checking", () -> CheckReport.of(named.name(), input.withLoad(loadOf), accept));
@@ -118,7 +124,7 @@ public final class CheckCommand implements Callable<Integer> {
     private Set<FindingName> accepted() {
         Set<FindingName> names = EnumSet.noneOf(FindingName.class);
         for (String list : accepted) {
-            for (String name : list.split(",", -1)) {
+            for (String name : NodeLists.items("--accept", list)) {
                 names.add(FindingName.parse(name)
                         .orElseThrow(() -> new Fault("--accept knows no finding \"" + name + "\": name one of "
                                 + String.join(", ", FindingName.names()))));
@@ -127,11 +133,11 @@ public final class CheckCommand implements Callable<Integer> {
         return names;
     }
 
-    private KeyReport count(Path file, Placement placement, Balance shares) {
+    private KeyReport count(KeySource source, Placement placement, Balance shares) {
         KeyCounter counter = new KeyCounter(placement);
-        KeyLines.readFile(file, terminal, counter::add);
+        KeyLines.read(source, terminal, counter::add);
         if (counter.accesses() == 0) {
-            throw new Fault("key file " + file + " holds no keys: name a log of accesses, one key a line");
+            throw new Fault(source.name("key file") + " holds no keys: name a log of accesses, one key a line");
         }
         return counter.report(shares);
     }

@@ -2,7 +2,7 @@ package dev.clockwise.cli.check;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.Arguments;
+import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.text.Wording;
@@ -22,17 +22,10 @@ final class NodeValues {
     /** The numbers by id, in the order given; each id must be an active node's, once. */
     static Map<String, BigDecimal> parse(String option, List<String> lists, Topology topology) {
         Map<String, BigDecimal> values = new LinkedHashMap<>();
-        for (String list : lists) {
-            for (String each : Arguments.text(option, list).split(",", -1)) {
-                int equals = each.lastIndexOf('=');
-                if (equals < 1) {
-                    throw new Fault(option + " must be ID=VALUE,… (was \"" + each + "\")");
-                }
-                String id = requireActive(option, each.substring(0, equals), topology)
-                        .id();
-                if (values.put(id, value(option, id, each.substring(equals + 1))) != null) {
-                    throw new Fault(option + " names node \"" + id + "\" twice: name it once");
-                }
+        for (NodeLists.Setting each : NodeLists.settings(option, "ID=VALUE,…", lists, topology)) {
+            String id = requireActive(option, each.id(), topology).id();
+            if (values.put(id, value(option, id, each.value())) != null) {
+                throw new Fault(option + " names node \"" + id + "\" twice: name it once");
             }
         }
         return values;

@@ -4,9 +4,12 @@ import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
+import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.planner.Planner;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A placement that may serve a topology.
@@ -17,6 +20,24 @@ import java.util.List;
  * @param limit its main drawback
  */
 record Candidate(String name, PlacementRule rule, boolean own, String limit) {
+
+    /** The most draws, one for each slot and node, that a table may take to build. That is about a second. */
+    private static final long MOST_DRAWS = 1L << 28;
+
+    /** A table with a capacity is built again for a join and for two leaves. */
+    private static final int BUILDS_WITH_CAPACITY = 4;
+
+    /** Why this is not compared on so many nodes; empty if it is. The topology's own placement always is. */
+    Optional<String> tooSlowFor(int nodes) {
+        if (own || !(rule instanceof SlotsRule slots)) {
+            return Optional.empty();
+        }
+        long most = (MOST_DRAWS >> slots.bits()) / (slots.capacity().isPresent() ? BUILDS_WITH_CAPACITY : 1);
+        return nodes <= most
+                ? Optional.empty()
+                : Optional.of("not compared beyond " + Wording.plural(most, "node") + " (was " + Wording.count(nodes)
+                        + "), because each slot ranks every node: try it with clockwise plan --placement");
+    }
 
     /** Whether a planner gives the nodes their points or slots. */
     boolean isPlanned() {

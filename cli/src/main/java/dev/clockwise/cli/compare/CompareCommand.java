@@ -3,9 +3,11 @@ package dev.clockwise.cli.compare;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.Advice.Thresholds;
-import dev.clockwise.cli.keys.Arguments;
 import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.Numbers;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
@@ -13,6 +15,7 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,10 @@ public final class CompareCommand implements Callable<Integer> {
             description = "The node that leaves (default: each in turn; the mean and the largest are shown).")
     private @Nullable String removed;
 
-    @Option(names = "--keys", paramLabel = "FILE", description = "Count these keys too, one a line.")
+    @Option(
+            names = "--keys",
+            paramLabel = "FILE",
+            description = "Count these keys too, one a line; - for standard input.")
     private @Nullable Path keys;
 
     @Option(
@@ -60,6 +66,9 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "RATIO",
             description = "The greatest max/mean that will do, which advice keeps to (default 1.1).")
     private @Nullable String within;
+
+    @Mixin
+    private RawOption raw = new RawOption();
 
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
@@ -74,13 +83,14 @@ public final class CompareCommand implements Callable<Integer> {
         Thresholds limits = within == null ? Thresholds.DEFAULT : Thresholds.DEFAULT.withWithin(ratio(within));
         Scenario scenario = scenario(named.topology());
         TopologyOptions.place(terminal, named.topology()); // fails if the topology itself cannot be placed
-        Comparison comparison = Phase.of(terminal, "building placements", () -> new Comparison(scenario));
+        long start = terminal.clock().getAsLong();
+        Comparison comparison = new Comparison(scenario, (what, step) -> Phase.step(terminal, start, what, step));
         if (keys != null) {
-            KeyLines.ofFile(keys, terminal, comparison::count);
+            KeyLines.ofFile(KeySource.of(keys, raw), terminal, comparison::count);
         }
         long epoch = named.topology().epoch();
-        CompareReport report = Phase.of(
-                terminal, "comparing", () -> comparison.measure(keys != null).report(named.name(), epoch, limits));
+        comparison.measure(keys != null);
+        CompareReport report = Phase.of(terminal, "choosing", () -> comparison.report(named.name(), epoch, limits));
         if (json) {
             CompareJson.print(report, terminal);
         } else {
@@ -95,12 +105,13 @@ public final class CompareCommand implements Callable<Integer> {
 
     private Scenario scenario(Topology before) {
         TopologyOptions.requireActive(before);
-        Optional<String> leaver = Optional.ofNullable(removed).map(id -> leaver(before, id));
+        Optional<String> leaver = Optional.ofNullable(removed)
+                .map(list -> leaver(before, one("--remove", NodeLists.names("--remove", List.of(list), before))));
         Scenario usual = Scenario.of(before);
         if (added == null) {
             return new Scenario(usual.topology(), usual.joiner(), leaver);
         }
-        Node joiner = TopologyOptions.parseNode("--add", added);
+        Node joiner = one("--add", NodeLists.joiners("--add", List.of(added), before));
         if (before.node(joiner.id()).isPresent()) {
             throw new Fault(
                     "--add names node \"" + joiner.id() + "\", which is in the topology already: name a new one");
@@ -108,8 +119,15 @@ public final class CompareCommand implements Callable<Integer> {
         return Scenario.of(before, joiner, leaver);
     }
 
+    private static <T> T one(String option, List<T> nodes) {
+        if (nodes.size() != 1) {
+            throw new Fault(option + " must name one node (was " + nodes.size()
+                    + "): name one here, or several in clockwise plan");
+        }
+        return nodes.get(0);
+    }
+
     private static String leaver(Topology before, String id) {
-        Arguments.text("--remove", id);
         Node node = before.node(id)
                 .orElseThrow(() -> new Fault(
                         "--remove names node \"" + id + "\", which is not in the topology: name one that is"));

@@ -10,11 +10,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** All candidates on one topology. Count the keys first, then {@link #measure}. Not safe for several threads. */
 final class Comparison {
 
+    /** Runs each step of the work, and may tell a person of it. */
+    interface Steps {
+        void run(String what, Runnable step);
+    }
+
     private final Scenario scenario;
+    private final Steps steps;
     private final Map<Candidate, Measurement> served = new LinkedHashMap<>();
     private final List<Unserved> unserved = new ArrayList<>();
     private final List<Row> rows = new ArrayList<>();
@@ -22,18 +29,34 @@ final class Comparison {
     private boolean withKeys;
 
     /** Builds the placement of each candidate. */
-    Comparison(Scenario scenario) {
+    Comparison(Scenario scenario, Steps steps) {
         this.scenario = scenario;
-        for (Candidate candidate : Candidates.of(scenario.topology())) {
-            try {
-                Measurement measurement = new Measurement(candidate, scenario);
-                if (candidate.own() || !isUnchanged(measurement.placement().topology())) {
-                    served.put(candidate, measurement);
-                }
-            } catch (IllegalArgumentException e) {
-                unserved.add(new Unserved(candidate, String.valueOf(e.getMessage())));
+        this.steps = steps;
+        List<Candidate> candidates = Candidates.of(scenario.topology());
+        for (int i = 0; i < candidates.size(); i++) {
+            Candidate candidate = candidates.get(i);
+            Optional<String> tooSlow = candidate.tooSlowFor(scenario.activeNodes());
+            if (tooSlow.isPresent()) {
+                unserved.add(new Unserved(candidate, tooSlow.get()));
+            } else {
+                steps.run(step("building", candidate, i, candidates.size()), () -> build(candidate));
             }
         }
+    }
+
+    private void build(Candidate candidate) {
+        try {
+            Measurement measurement = new Measurement(candidate, scenario);
+            if (candidate.own() || !isUnchanged(measurement.placement().topology())) {
+                served.put(candidate, measurement);
+            }
+        } catch (IllegalArgumentException e) {
+            unserved.add(new Unserved(candidate, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static String step(String doing, Candidate candidate, int index, int all) {
+        return doing + " " + candidate.name() + " (" + (index + 1) + " of " + all + ")";
     }
 
     /** A new plan that changes nothing gets no row. */
@@ -51,7 +74,8 @@ final class Comparison {
     /** Works out the rows. Call this once. */
     Comparison measure(boolean withKeys) {
         this.withKeys = withKeys;
-        served.values().forEach(each -> rows.add(each.row(withKeys)));
+        served.forEach((candidate, each) -> steps.run(
+                step("measuring", candidate, rows.size(), served.size()), () -> rows.add(each.row(withKeys))));
         return this;
     }
 

@@ -43,7 +43,7 @@ final class Heirs {
     private final List<Balance.NodeShare> fullestFirst;
 
     Heirs(Placement placement, Function<Node, Share> size) {
-        this.spans = (Arcs) withoutZones(placement).ownership();
+        this.spans = (Arcs) (placement.ownership() instanceof Slots ? placement : withoutZones(placement)).ownership();
         this.size = size;
         for (Balance.NodeShare each : Balance.of(placement).nodes()) {
             if (each.node().isActive()) {
@@ -103,7 +103,9 @@ final class Heirs {
     }
 
     private int heir(int cell, Map<String, Integer> numbers) {
-        return numbers.getOrDefault(spans.owners(cell, 2).get(1).id(), -1);
+        return spans instanceof Slots slots
+                ? slots.heirNumber(cell)
+                : numbers.getOrDefault(spans.owners(cell, 2).get(1).id(), -1);
     }
 
     /** After a loss, the fullest node is an heir, or the one that was fullest before. */

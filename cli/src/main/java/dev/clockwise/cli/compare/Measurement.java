@@ -50,9 +50,8 @@ final class Measurement {
     Row row(boolean withKeys) {
         Placement after = joined;
         String joiner = scenario.joiner().id();
-        NodeMovement join = after == null
-                ? null
-                : orMissing("join", () -> NodeMovement.ofJoin(Movement.of(placement, after), joiner));
+        NodeMovement join =
+                after == null ? null : orMissing("join", () -> NodeMovement.ofJoin(placement, after, joiner));
         boolean several = scenario.activeNodes() > 1;
         Leaves losses = several ? orMissing("loss", this::losses) : null;
         boolean leavesDiffer = candidate.isPlanned() || scenario.leaver().isPresent();
@@ -88,7 +87,7 @@ final class Measurement {
         List<Leave> leaves = new ArrayList<>();
         for (Node node : leavers) {
             Placement after = placement.changedTo(change.apply(topology, topology.minus(node.id())));
-            NodeMovement moves = NodeMovement.ofLeave(Movement.of(placement, after), node.id());
+            NodeMovement moves = NodeMovement.ofLeave(placement, after, node.id());
             leaves.add(new Leave(node, moves, Balance.of(after).maxOverMean()));
         }
         return new Leaves(List.copyOf(leaves), nodes);

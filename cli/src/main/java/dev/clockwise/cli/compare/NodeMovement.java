@@ -4,6 +4,7 @@ import dev.clockwise.Arc;
 import dev.clockwise.Flow;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
+import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 record NodeMovement(
         Share moved, Share ideal, Share needless, @Nullable Long arcs, int partners, Method method) {
+
+    static NodeMovement ofJoin(Placement before, Placement after, String id) {
+        return ModuloChange.of(after, before, id).orElseGet(() -> ofJoin(Movement.of(before, after), id));
+    }
+
+    static NodeMovement ofLeave(Placement before, Placement after, String id) {
+        return ModuloChange.of(before, after, id).orElseGet(() -> ofLeave(Movement.of(before, after), id));
+    }
 
     static NodeMovement ofJoin(Movement movement, String id) {
         return of(movement, movement.donors(id));

@@ -1,15 +1,17 @@
 package dev.clockwise.cli.diff;
 
-import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.Diagnosis;
 import dev.clockwise.difference.Difference;
@@ -19,12 +21,12 @@ import dev.clockwise.difference.TrialKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,8 +52,8 @@ public final class DiffCommand implements Callable<Integer> {
     /** How many keys each change is tried with. */
     private static final int TRIED_KEYS = 2_000;
 
-    /** How many of the recorded owners each change is tried with. */
-    private static final int TRIED_OWNERS = 10_000;
+    /** How many bytes these keys may have together. */
+    private static final int TRIED_BYTES = 16 << 20;
 
     private final Terminal terminal;
 
@@ -61,8 +63,9 @@ public final class DiffCommand implements Callable<Integer> {
     @Option(
             names = "--owners",
             paramLabel = "FILE",
-            description = "Instead of RIGHT, the owners that a real program gave: KEY<TAB>OWNER, one a line."
-                    + " If they differ, diff looks for the dialect that gave them.")
+            description =
+                    "Instead of RIGHT, the owners that a real program gave: KEY<TAB>OWNER, one a line; - for standard input."
+                            + " If they differ, diff looks for the dialect that gave them.")
     private @Nullable Path owners;
 
     @Option(
@@ -71,6 +74,9 @@ public final class DiffCommand implements Callable<Integer> {
             description = "Count these keys, one a line (default, where hashes differ: user:0 to user:19999, and if"
                     + " these agree, keys with other letters and with hash tags).")
     private @Nullable Path keys;
+
+    @Mixin
+    private RawOption raw = new RawOption();
 
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
@@ -92,7 +98,7 @@ public final class DiffCommand implements Callable<Integer> {
             throw new Fault("--owners names its own keys, and --keys was given too: leave --keys out");
         }
         NamedTopology left = NamedTopology.read(documents.get(0));
-        DiffReport diff = owners == null ? ofDocuments(left) : ofOwners(left, owners);
+        DiffReport diff = owners == null ? ofDocuments(left) : ofOwners(left, KeySource.of(owners, raw));
         if (json) {
             DiffJson.print(diff, terminal);
         } else {
@@ -110,7 +116,7 @@ public final class DiffCommand implements Callable<Integer> {
                 : null;
         Sample sample = new Sample(before, after);
         if (keys != null) {
-            KeyLines.ofFile(keys, terminal, sample);
+            KeyLines.ofFile(KeySource.of(keys, raw), terminal, sample);
             sample.end("");
         } else if (exact == null || !exact.share().isZero()) {
             sample.add(TrialKeys.plain());
@@ -137,24 +143,19 @@ public final class DiffCommand implements Callable<Integer> {
                 named.name(), topology.rule().type(), topology.nodes().size(), Diagnosis.hashedById(topology));
     }
 
-    private DiffReport ofOwners(NamedTopology left, Path file) {
+    private DiffReport ofOwners(NamedTopology left, KeySource source) {
         Placement placement = TopologyOptions.place(terminal, left.topology());
-        RecordedOwners recorded = RecordedOwners.read(file, left.topology(), terminal);
-        Iterator<String> next = recorded.owners().iterator();
-        KeyDifference counted = new KeyDifference(placement, (bytes, offset, length) -> Node.of(next.next()));
-        recorded.keys().forEach(key -> counted.add(key, 0, key.length));
-        long nodes = recorded.owners().stream().distinct().count();
-        int tried = Math.min(TRIED_OWNERS, recorded.keys().size());
+        RecordedOwners recorded = RecordedOwners.read(source, placement, terminal);
+        KeyDifference counted = recorded.counted();
         Diagnosis diagnosis = counted.different() == 0
                 ? null
-                : cause(() -> Diagnosis.of(
-                        left.topology(),
-                        recorded.keys().subList(0, tried),
-                        recorded.owners().subList(0, tried)));
+                : cause(() -> Diagnosis.of(left.topology(), recorded.keys(), recorded.owners()));
+        String name =
+                source.isStandardInput() ? StandardInput.NAME : source.file().toString();
         return new DiffReport(
                 side(left),
-                new DiffReport.Side(file.toString(), null, (int) nodes, List.of()),
-                new DiffReport.Nodes(List.of(), recorded.unmatched(), recorded.byAddress()),
+                new DiffReport.Side(name, null, recorded.nodes(), List.of()),
+                recorded.matched(),
                 placement.keyHash().space(),
                 null,
                 List.of(DiffReport.KeyCount.of("", counted)),
@@ -172,6 +173,7 @@ public final class DiffCommand implements Callable<Integer> {
         private final List<DiffReport.KeyCount> counted = new ArrayList<>();
         private final List<byte[]> kept = new ArrayList<>();
         private KeyDifference current;
+        private long keptBytes;
 
         Sample(Placement left, Placement right) {
             this.left = left;
@@ -186,7 +188,8 @@ public final class DiffCommand implements Callable<Integer> {
 
         @Override
         public void key(byte[] bytes, int offset, int length) {
-            if (current.keys() < TRIED_KEYS) {
+            if (current.keys() < TRIED_KEYS && keptBytes < TRIED_BYTES) {
+                keptBytes += length;
                 kept.add(Arrays.copyOfRange(bytes, offset, offset + length));
             }
             current.add(bytes, offset, length);

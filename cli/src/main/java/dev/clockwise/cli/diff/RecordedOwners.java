@@ -1,73 +1,105 @@
 package dev.clockwise.cli.diff;
 
 import dev.clockwise.Node;
-import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.Placement;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.OwnerLines;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.difference.KeyDifference;
 import dev.clockwise.difference.NodeMatch;
 import dev.clockwise.topology.text.Wording;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Owners that some program gave, read from lines of KEY, a tab and OWNER, as {@code clockwise owner} prints them.
- *
- * @param keys the keys, in order
- * @param owners for each the id, in the topology compared with, of its owner
- * @param unmatched owners that are no node of that topology
- * @param byAddress owners that are a node of it by an address
- */
-record RecordedOwners(List<byte[]> keys, List<String> owners, List<Node> unmatched, List<NodeMatch.Pair> byAddress) {
+/** Owners that some program gave, compared with a placement as they are read. Memory does not grow with the keys. */
+final class RecordedOwners {
 
-    /** The most keys that are read. */
-    static final int MAX_KEYS = 5_000_000;
+    /** How many keys are kept for trying changes, and how many bytes they may have together. */
+    private static final int KEPT_KEYS = 10_000;
 
-    /** The owners in a file, as nodes of {@code topology}. */
-    static RecordedOwners read(Path file, Topology topology, Terminal terminal) {
-        NodeMatch match = NodeMatch.with(topology);
-        List<byte[]> keys = new ArrayList<>();
-        List<String> owners = new ArrayList<>();
-        Map<String, Optional<NodeMatch.Pair>> known = new LinkedHashMap<>();
-        KeyLines.readFile(file, terminal, (bytes, offset, length) -> {
-            int tab = offset + length - 1;
-            while (tab >= offset && bytes[tab] != '\t') {
-                tab--;
-            }
-            if (tab < offset || tab == offset + length - 1) {
-                throw new Fault("owners file " + file + ", line " + (keys.size() + 1)
-                        + ": a line must be KEY, a tab and OWNER (was \""
-                        + Wording.cut(Wording.key(bytes, offset, length), 60)
-                        + "\"): write one key a line, as clockwise owner prints it");
-            }
-            if (keys.size() == MAX_KEYS) {
-                throw new Fault("owners file " + file + " must have at most " + Wording.count(MAX_KEYS)
-                        + " lines (has more): compare a part of them");
-            }
-            String owner = new String(bytes, tab + 1, offset + length - tab - 1, StandardCharsets.UTF_8);
-            int comma = owner.indexOf(',');
-            String id = comma > 0 ? owner.substring(0, comma) : owner;
-            Optional<NodeMatch.Pair> pair = known.computeIfAbsent(id, each -> match.of(Node.of(each)));
-            keys.add(Arrays.copyOfRange(bytes, offset, tab));
-            owners.add(pair.map(same -> same.matched().id()).orElse(id));
-        });
-        if (keys.isEmpty()) {
-            throw new Fault("owners file " + file + " holds no owners: write a key, a tab and its owner on each line");
+    private static final int KEPT_BYTES = 16 << 20;
+
+    /** The most owners that are no node of the topology. */
+    private static final int MOST_UNMATCHED = 10_000;
+
+    private final String name;
+    private final NodeMatch match;
+    private final KeyDifference counted;
+    private final List<byte[]> keys = new ArrayList<>();
+    private final List<String> owners = new ArrayList<>();
+    private final Map<String, Node> known = new LinkedHashMap<>();
+    private final List<Node> unmatched = new ArrayList<>();
+    private final List<NodeMatch.Pair> byAddress = new ArrayList<>();
+    private long keptBytes;
+    private Node current = Node.NONE;
+
+    private RecordedOwners(String name, Placement placement) {
+        this.name = name;
+        this.match = NodeMatch.with(placement.topology());
+        this.counted = new KeyDifference(placement, (bytes, offset, length) -> current);
+    }
+
+    static RecordedOwners read(KeySource source, Placement placement, Terminal terminal) {
+        RecordedOwners recorded = new RecordedOwners(source.name(OwnerLines.KIND), placement);
+        OwnerLines.read(source, terminal, id -> placement.topology().node(id).isPresent(), recorded::add);
+        if (recorded.keys.isEmpty()) {
+            throw new Fault(recorded.name + " holds no owners: write a key, a tab and its owner on each line");
         }
-        List<Node> unmatched = known.entrySet().stream()
-                .filter(each -> each.getValue().isEmpty())
-                .map(each -> Node.of(each.getKey()))
-                .toList();
-        List<NodeMatch.Pair> byAddress = known.values().stream()
-                .flatMap(Optional::stream)
-                .filter(NodeMatch.Pair::isByAddress)
-                .toList();
-        return new RecordedOwners(keys, owners, unmatched, byAddress);
+        return recorded;
+    }
+
+    private void add(byte[] key, String owner) {
+        current = known.computeIfAbsent(owner, this::node);
+        counted.add(key, 0, key.length);
+        if (keys.size() < KEPT_KEYS && keptBytes < KEPT_BYTES) {
+            keptBytes += key.length;
+            keys.add(key);
+            owners.add(current.id());
+        }
+    }
+
+    /** An owner under the id that it has in the topology. */
+    private Node node(String id) {
+        Node owner = Node.of(id);
+        Optional<NodeMatch.Pair> pair = match.of(owner);
+        if (pair.isPresent()) {
+            pair.filter(NodeMatch.Pair::isByAddress).ifPresent(byAddress::add);
+            return Node.of(pair.get().matched().id());
+        }
+        if (unmatched.size() == MOST_UNMATCHED) {
+            throw new Fault(name + " must name at most " + Wording.count(MOST_UNMATCHED)
+                    + " owners that are not in the topology (has more): put the key first and its owner second");
+        }
+        unmatched.add(owner);
+        return owner;
+    }
+
+    /** All keys, counted. */
+    KeyDifference counted() {
+        return counted;
+    }
+
+    /** The first keys. */
+    List<byte[]> keys() {
+        return keys;
+    }
+
+    /** The owners of the first keys. */
+    List<String> owners() {
+        return owners;
+    }
+
+    /** How many different nodes own keys. */
+    int nodes() {
+        return (int) known.values().stream().map(Node::id).distinct().count();
+    }
+
+    /** The owners that are no node of the topology, and those that are one by an address. */
+    DiffReport.Nodes matched() {
+        return new DiffReport.Nodes(List.of(), unmatched, byAddress);
     }
 }

@@ -62,6 +62,11 @@ public final class FileTarget implements AutoCloseable {
         return Files.newOutputStream(draft, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Whether this is no regular file, so that it may be the terminal. */
+    public boolean isDevice() {
+        return draft.equals(place);
+    }
+
     /** Writes text in UTF-8. */
     public void write(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

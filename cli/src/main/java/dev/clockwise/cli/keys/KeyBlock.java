@@ -58,8 +58,8 @@ final class KeyBlock {
         long lines = 0;
         for (int at = 0; at < length; ) {
             at = batch.take(this, at);
-            sink.keys(batch);
             lines += batch.count();
+            sink.keys(batch);
         }
         return lines;
     }

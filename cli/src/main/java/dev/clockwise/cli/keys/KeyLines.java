@@ -1,25 +1,26 @@
 package dev.clockwise.cli.keys;
 
 import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Progress;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
 
 /**
- * Keys as lines of bytes: a key is what stands between newlines, whatever its bytes, and a last line needs none. Memory
- * is bounded by a block and the longest key, for each sink.
+ * Keys as lines. A key is any bytes, and a last line needs no newline. Unless the source is raw, it is read as text that a
+ * person saved. Memory is bounded by a block and the longest key, for each sink.
  */
 public final class KeyLines {
 
     /** The longest key, in bytes. */
     public static final int MAX_KEY_BYTES = 16 << 20;
+
+    private static final String KIND = "key file";
 
     private static final int BLOCK = 1 << 18;
 
@@ -63,23 +64,19 @@ public final class KeyLines {
 
     private KeyLines() {}
 
-    /** Gives every key of a stream to {@code sink}; {@code progress} is told the number of bytes of each read. */
-    public static void ofStream(InputStream in, String name, LongConsumer progress, Sink sink) {
-        try {
-            forEach(new BlockReader(in, sink::pause, progress), name, List.of(sink));
-        } catch (IOException e) {
-            throw unreadable(name, e);
-        }
+    /** Gives every key, of which there must be one, to {@code sink}, with progress on standard error. */
+    public static void ofFile(KeySource source, Terminal terminal, Sink sink) {
+        requireKeys(source, read(source, terminal, sink));
     }
 
-    /** Gives every key of a file, of which there must be one, to {@code sink}, with progress on standard error. */
-    public static void ofFile(Path file, Terminal terminal, Sink sink) {
-        requireKeys(file, readFile(file, terminal, sink));
+    /** Gives every key to {@code sink}, with progress and warnings on standard error; how many there were. */
+    public static long read(KeySource source, Terminal terminal, Sink sink) {
+        return read(source, terminal, List.of(sink));
     }
 
-    /** Gives every key of a file to {@code sink}, with progress on standard error; how many there were. */
-    public static long readFile(Path file, Terminal terminal, Sink sink) {
-        return readFile(file, terminal, List.of(sink));
+    /** Gives every line to {@code sink}: decoded unless the source is raw, but with its CR, and also if it is blank. */
+    static void readLines(KeySource source, String name, Terminal terminal, Sink sink) {
+        forEach(source, name, terminal, () -> {}, List.of(sink));
     }
 
     /** On how many threads keys are best counted here. */
@@ -93,33 +90,48 @@ public final class KeyLines {
      * @param threads how many count, each with a counter of its own; with one, keys come in the order of the file
      * @param counter a counter at zero, which has all counts in the end
      */
-    public static <C extends Counter<C>> void count(Path file, Terminal terminal, int threads, C counter) {
+    public static <C extends Counter<C>> void count(KeySource source, Terminal terminal, int threads, C counter) {
         List<C> counters = new ArrayList<>(List.of(counter));
         while (counters.size() < threads) {
             counters.add(counter.fresh());
         }
-        requireKeys(file, readFile(file, terminal, counters));
+        requireKeys(source, read(source, terminal, counters));
         counters.stream().skip(1).forEach(counter::add);
     }
 
-    private static void requireKeys(Path file, long keys) {
+    private static void requireKeys(KeySource source, long keys) {
         if (keys == 0) {
-            throw new Fault("key file " + file + " holds no keys: name a file with one key a line");
+            throw new Fault(source.name(KIND) + " holds no keys: name a file with one key a line");
         }
     }
 
-    private static long readFile(Path file, Terminal terminal, List<? extends BatchSink> sinks) {
-        if (Files.isDirectory(file)) {
-            throw new Fault("key file " + file + " is a directory: name a file with one key a line");
+    private static long read(KeySource source, Terminal terminal, List<? extends BatchSink> sinks) {
+        String name = source.name(KIND);
+        Runnable pause = sinks.get(0)::pause;
+        if (source.raw()) {
+            return forEach(source, name, terminal, pause, sinks);
         }
-        String name = "key file " + file;
-        try (InputStream in = Files.newInputStream(file);
-                Progress progress = new Progress(terminal, "reading keys", Files.size(file))) {
-            return forEach(new BlockReader(in, () -> {}, progress::advance), name, sinks);
-        } catch (NoSuchFileException e) {
-            throw new Fault("key file " + file + " does not exist: name a file with one key a line", e);
+        List<SavedLines> saved = sinks.stream().map(SavedLines::new).toList();
+        try {
+            forEach(source, name, terminal, pause, saved);
+        } catch (Output.ReaderGone e) {
+            SavedLines.doubts(saved).tell(name, terminal); // the lines that head has shown may be wrong too
+            throw e;
+        }
+        Doubts doubts = SavedLines.doubts(saved);
+        doubts.tell(name, terminal);
+        return doubts.keys();
+    }
+
+    private static long forEach(
+            KeySource source, String name, Terminal terminal, Runnable pause, List<? extends BatchSink> sinks) {
+        try (InputStream file = source.open(name, terminal);
+                Progress progress = new Progress(terminal, "reading keys", source.size());
+                InputStream watched = new WatchedStream(file, pause, progress::advance);
+                InputStream text = source.raw() ? watched : SavedText.open(watched)) {
+            return forEach(new BlockReader(source.raw() ? text : CarriageReturns.asNewlines(text)), name, sinks);
         } catch (IOException e) {
-            throw unreadable(name, e);
+            throw new Fault(name + " could not be read: " + DocumentFile.reason(e), e);
         }
     }
 
@@ -134,9 +146,5 @@ public final class KeyLines {
                     e);
         }
         return workers.lines();
-    }
-
-    private static Fault unreadable(String name, IOException e) {
-        return new Fault(name + " could not be read (" + e.getMessage() + ")", e);
     }
 }

@@ -8,7 +8,7 @@ public record NamedTopology(String name, Revision revision) {
 
     /** The topology in a file or a store. */
     public static NamedTopology read(TopologyName name) {
-        return new NamedTopology(name.toString(), name.read());
+        return new NamedTopology(name.shown(), name.read());
     }
 
     /** Named such as {@code version 4}. */

@@ -1,5 +1,7 @@
 package dev.clockwise.cli.options;
 
+import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
@@ -19,8 +21,22 @@ public final class TopologyName {
 
     private final String text;
 
+    /** Null unless the document comes from there. */
+    private final @Nullable StandardInput input;
+
     public TopologyName(String text) {
+        this(text, null);
+    }
+
+    /** The name in an argument, where {@code -} stands for standard input. */
+    public TopologyName(String text, @Nullable StandardInput input) {
         this.text = text;
+        this.input = text.equals(StandardInput.ARGUMENT) ? input : null;
+    }
+
+    /** What reports call the topology. */
+    String shown() {
+        return input == null ? toString() : StandardInput.NAME;
     }
 
     /** The file; null if this names a store on servers. */
@@ -34,13 +50,21 @@ public final class TopologyName {
         return file == null ? List.of() : List.of(file);
     }
 
-    /** The name as it was given. It may hold a password, so never print it. */
+    /** The name as it was given. It may hold a password, so never print it. Standard input names no store. */
     public String withSecrets() {
+        if (input != null) {
+            throw new Fault(
+                    "standard input cannot be followed or changed: name a file or a store; nothing was changed");
+        }
         return text;
     }
 
     /** Reads the document once. A file may be a pipe, and loads no class of a store. */
     public Revision read() {
+        if (input != null) {
+            return TopologyDocument.parseRevision(
+                    DocumentFile.read(input.take("a topology"), StandardInput.NAME), StandardInput.NAME);
+        }
         Path file = file();
         if (file != null) {
             try {

@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.Arguments;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
@@ -42,7 +41,8 @@ public final class TopologyOptions {
     @Option(
             names = {"-t", "--topology"},
             paramLabel = "FILE",
-            description = "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+            description =
+                    "The topology document (YAML or JSON): a file, - for standard input, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
     private @Nullable TopologyName file;
 
     @Option(
@@ -112,7 +112,7 @@ public final class TopologyOptions {
 
     /** The topology named. A terminal shows progress if this is slow. */
     public NamedTopology read(Terminal terminal) {
-        return Phase.of(terminal, "reading the topology", () -> read(false));
+        return Phase.of(terminal, "reading the topology", () -> read(terminal, false));
     }
 
     /**
@@ -130,10 +130,10 @@ public final class TopologyOptions {
 
     /** The topology named, where the placement that is given beside a file is the one after. */
     public NamedTopology readBefore(Terminal terminal) {
-        return Phase.of(terminal, "reading the topology", () -> read(true));
+        return Phase.of(terminal, "reading the topology", () -> read(terminal, true));
     }
 
-    private NamedTopology read(boolean plans) {
+    private NamedTopology read(Terminal terminal, boolean plans) {
         if (file != null && nodes != null) {
             throw new Fault("-t and --nodes name two topologies: give one of them");
         }
@@ -149,7 +149,8 @@ public final class TopologyOptions {
         if (nodes == null) {
             throw new Fault("no topology: name one with -t FILE or --nodes ID[=W],…");
         }
-        return new NamedTopology("nodes given inline", Revision.of(inline(parseNodes(nodes))));
+        return new NamedTopology(
+                "nodes given inline", Revision.of(inline(NodeLists.inline("--nodes", nodes, terminal))));
     }
 
     /** These nodes, placed as {@link #PLACEMENT} or {@code --points} says. */
@@ -279,31 +280,6 @@ public final class TopologyOptions {
         } catch (DocumentException e) {
             return null;
         }
-    }
-
-    private static List<Node> parseNodes(String list) {
-        List<Node> parsed = new ArrayList<>();
-        for (String each : list.split(",", -1)) {
-            parsed.add(parseNode("--nodes", each));
-        }
-        return parsed;
-    }
-
-    /** A node as {@code ID} or {@code ID=WEIGHT}; the last equals sign divides. */
-    public static Node parseNode(String option, String text) {
-        Arguments.text(option, text);
-        int equals = text.lastIndexOf('=');
-        String id = equals < 0 ? text : text.substring(0, equals);
-        if (id.isEmpty()) {
-            throw new Fault(option + " has a node without an id (was \"" + text + "\"): write ID or ID=WEIGHT");
-        }
-        Node node;
-        try {
-            node = Node.of(id);
-        } catch (IllegalArgumentException e) {
-            throw new Fault(e.getMessage() + ": name it otherwise", e);
-        }
-        return equals < 0 ? node : weighing(node, text.substring(equals + 1));
     }
 
     /** The node with this id, or else the only node with this address. The scheme may be left out. */

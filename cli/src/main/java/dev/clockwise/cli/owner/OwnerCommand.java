@@ -4,13 +4,15 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.Arguments;
+import dev.clockwise.cli.keys.Fields;
 import dev.clockwise.cli.keys.KeyBatch;
 import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
-import dev.clockwise.cli.terminal.Progress;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "owner",
         description = {
             "Prints the owner of each key: KEY<TAB>OWNER, or KEY<TAB>OWNER,SECOND,… with -n.",
-            "Keys are arguments, or lines of bytes on standard input, which pass through unharmed."
+            "Keys are arguments, or lines on standard input. A byte that would break the row is written like \\x09."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -46,6 +48,9 @@ public final class OwnerCommand implements Callable<Integer> {
 
     @Mixin
     private CopiesOption copies = new CopiesOption();
+
+    @Mixin
+    private RawOption raw = new RawOption();
 
     @Option(names = "--json", description = "One JSON object a line.")
     private boolean json;
@@ -90,9 +95,7 @@ public final class OwnerCommand implements Callable<Integer> {
         if (terminal.typed()) {
             throw new Fault("no keys: name them as arguments, or give them on standard input, one a line");
         }
-        try (Progress progress = new Progress(terminal, "reading keys", 0)) {
-            KeyLines.ofStream(terminal.in(), "standard input", progress::advance, answers);
-        }
+        KeyLines.read(KeySource.standardInput(raw), terminal, answers);
     }
 
     private void warn(Topology topology, int listed) {
@@ -109,7 +112,7 @@ public final class OwnerCommand implements Callable<Integer> {
     private final class Answers implements KeyLines.Sink, AutoCloseable {
         private final Placement placement;
         private final int listed;
-        private final OwnerText text = new OwnerText(terminal.out());
+        private final OwnerText text = new OwnerText(terminal.out(), Fields.of(raw.isGiven(), terminal.screen()));
         private final @Nullable Json lines = json ? new Json(terminal.out()) : null;
         private final Node[] owners = new Node[KeyBatch.MOST];
         private boolean ownerless;

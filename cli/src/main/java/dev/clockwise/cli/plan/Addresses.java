@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.router.node.NodeAddress;
+import java.util.Optional;
 
 /** Stops a wrong address before it reaches the routers. */
 public final class Addresses {
@@ -26,15 +27,16 @@ public final class Addresses {
         if (before.nodes().isEmpty() || before.nodes().stream().anyMatch(node -> node.address() == null)) {
             return;
         }
-        boolean redis = before.nodes().stream().allMatch(Addresses::isRedis);
+        boolean redis = before.nodes().stream().allMatch(node -> refusal(node).isEmpty());
         for (Node node : after.nodes()) {
             if (node.address() == null) {
                 throw new Fault("node " + node.quotedId() + " has no address, but all present nodes have one:"
                         + " give it one, or add --force if its id is its address; nothing was written");
             }
-            if (redis && !isRedis(node)) {
-                throw new Fault("routers would refuse the address of node " + node.quotedId()
-                        + ": write redis://HOST:PORT or rediss://HOST:PORT, or add --force; nothing was written");
+            Optional<String> refusal = redis ? refusal(node) : Optional.empty();
+            if (refusal.isPresent()) {
+                throw new Fault("routers would refuse the address of node " + node.quotedId() + ": " + refusal.get()
+                        + ", or add --force; nothing was written");
             }
         }
     }
@@ -43,12 +45,16 @@ public final class Addresses {
         return NodeAddress.EMBEDDED.equals(node.address());
     }
 
-    private static boolean isRedis(Node node) {
+    /** What to write instead, if routers would refuse the address of a node. */
+    private static Optional<String> refusal(Node node) {
         try {
             var unused = NodeAddress.of(node);
-            return true;
+            return Optional.empty();
         } catch (IllegalArgumentException e) {
-            return isEmbedded(node);
+            boolean login = String.valueOf(e.getMessage()).contains(NodeAddress.ENCODE_LOGIN);
+            return isEmbedded(node)
+                    ? Optional.empty()
+                    : Optional.of(login ? NodeAddress.ENCODE_LOGIN : "write redis://HOST:PORT or rediss://HOST:PORT");
         }
     }
 }

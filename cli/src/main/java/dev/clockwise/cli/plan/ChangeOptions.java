@@ -3,8 +3,9 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.keys.Arguments;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeLists;
+import dev.clockwise.cli.options.NodeLists.Setting;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
@@ -13,11 +14,11 @@ import dev.clockwise.placement.Listing;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -27,7 +28,10 @@ public final class ChangeOptions {
 
     private static final String ADDRESS = "--address";
 
-    @Option(names = "--add", paramLabel = "ID[=W]", description = "A node that joins.")
+    @Option(
+            names = "--add",
+            paramLabel = "ID[=W]",
+            description = "A node that joins. Here and below, commas divide several.")
     private List<String> added = List.of();
 
     @Option(
@@ -65,7 +69,7 @@ public final class ChangeOptions {
                     + Wording.startLower("epoch and version in " + before.name()));
         }
         Topology placed = rule == null || rule.equals(topology.rule()) ? topology : placedBy(rule, topology);
-        Topology changed = changed(placed);
+        Topology changed = changed(placed, terminal);
         if (changed.withEpoch(topology.epoch()).equals(topology)) {
             return before;
         }
@@ -92,46 +96,44 @@ public final class ChangeOptions {
         return Topology.of(rule, nodes).withReplicas(topology.replicas()).withEpoch(topology.epoch());
     }
 
-    private Topology changed(Topology topology) {
-        requireOnce(
-                "--add",
-                added.stream()
-                        .map(node -> TopologyOptions.parseNode("--add", node).id()));
-        requireOnce("--remove", removed.stream());
-        requireOnce("--weight", weights.stream().map(change -> id("--weight", change)));
-        requireOnce("--zone", zones.stream().map(change -> id("--zone", change)));
+    private Topology changed(Topology topology, Terminal terminal) {
+        List<Node> joiners = NodeLists.joiners("--add", added, topology);
+        List<String> leavers = NodeLists.names("--remove", removed, topology);
+        requireOnce("--add", joiners.stream().map(Node::id));
+        requireOnce("--remove", leavers.stream());
         Topology next = topology;
-        for (String node : added) {
-            String id = TopologyOptions.parseNode("--add", node).id();
-            if (removed.contains(id)) {
-                throw new Fault("--add and --remove both name node \"" + id
+        for (Node joiner : joiners) {
+            if (leavers.contains(joiner.id())) {
+                throw new Fault("--add and --remove both name node \"" + joiner.id()
                         + "\": name it in one of them, or change it with --weight, --zone or --address");
             }
         }
-        for (String id : removed) {
+        for (String id : leavers) {
             next = next.minus(known(next, "--remove", id).id());
         }
-        for (String node : added) {
-            Node joiner = TopologyOptions.parseNode("--add", node);
+        for (Node joiner : joiners) {
             if (next.node(joiner.id()).isPresent()) {
                 throw new Fault("--add names node \"" + joiner.id()
                         + "\", which is in the topology already: change it with --weight, --zone or --address");
             }
             next = next.plus(Listing.joining(joiner, next));
         }
-        for (String change : weights) {
-            Node node = known(next, "--weight", id("--weight", change));
-            next = next.with(TopologyOptions.weighing(node, value("--weight", change)));
+        next = set(
+                next, "--weight", NodeLists.settings("--weight", "ID=VALUE", weights, next), TopologyOptions::weighing);
+        next = set(next, "--zone", NodeLists.settings("--zone", "ID=VALUE", zones, next), ChangeOptions::inZone);
+        List<Setting> addressed = new ArrayList<>();
+        for (String list : addresses) {
+            addressed.addAll(AddressList.parse(ADDRESS, list, next, terminal));
         }
-        for (String change : zones) {
-            Node node = known(next, "--zone", id("--zone", change));
-            next = next.with(node.withZone(zone(node, value("--zone", change))));
-        }
-        Set<String> addressed = new HashSet<>();
-        for (String change : addresses) {
-            Node node = addressed(next, change);
-            requireOnce(ADDRESS, addressed, node.id());
-            next = next.with(at(node, change.substring(node.id().length() + 1)));
+        return set(next, ADDRESS, addressed, ChangeOptions::at);
+    }
+
+    private static Topology set(
+            Topology topology, String option, List<Setting> settings, BiFunction<Node, String, Node> change) {
+        requireOnce(option, settings.stream().map(Setting::id));
+        Topology next = topology;
+        for (Setting setting : settings) {
+            next = next.with(change.apply(known(next, option, setting.id()), setting.value()));
         }
         return next;
     }
@@ -139,22 +141,11 @@ public final class ChangeOptions {
     /** Refuses to drop one of two things that are said of a node. */
     private static void requireOnce(String option, Stream<String> ids) {
         Set<String> seen = new HashSet<>();
-        ids.forEach(id -> requireOnce(option, seen, id));
-    }
-
-    private static void requireOnce(String option, Set<String> seen, String id) {
-        if (!seen.add(id)) {
-            throw new Fault(option + " names node \"" + id + "\" twice: name it once");
-        }
-    }
-
-    /** The node whose address changes: an address may hold equals signs, and passwords, which no fault may show. */
-    private static Node addressed(Topology topology, String change) {
-        return topology.nodes().stream()
-                .filter(node -> change.startsWith(node.id() + "="))
-                .max(Comparator.comparingInt(node -> node.id().length()))
-                .orElseThrow(() -> new Fault(ADDRESS
-                        + " or --replace must be ID=ADDRESS, with the id of a node of the topology: name one that is"));
+        ids.forEach(id -> {
+            if (!seen.add(id)) {
+                throw new Fault(option + " names node \"" + id + "\" twice: name it once");
+            }
+        });
     }
 
     private static Node at(Node node, String address) {
@@ -174,33 +165,16 @@ public final class ChangeOptions {
     }
 
     private static Node known(Topology topology, String option, String id) {
-        Arguments.text(option, id);
         return TopologyOptions.findNode(topology, id)
                 .orElseThrow(() -> new Fault(
                         option + " names node \"" + id + "\", which is not in the topology: name one that is"));
     }
 
-    private static String zone(Node node, String zone) {
+    private static Node inZone(Node node, String zone) {
         if (zone.isEmpty()) {
             throw new Fault(
                     "--zone of node \"" + node.id() + "\" must not be empty: write it as " + node.id() + "=ZONE");
         }
-        return zone;
-    }
-
-    private static String id(String option, String change) {
-        return change.substring(0, equalsSign(option, change));
-    }
-
-    private static String value(String option, String change) {
-        return change.substring(equalsSign(option, change) + 1);
-    }
-
-    private static int equalsSign(String option, String change) {
-        int equals = Arguments.text(option, change).lastIndexOf('=');
-        if (equals < 1) {
-            throw new Fault(option + " must be ID=VALUE (was \"" + change + "\")");
-        }
-        return equals;
+        return node.withZone(zone);
     }
 }

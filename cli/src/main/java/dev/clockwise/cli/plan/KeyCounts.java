@@ -6,15 +6,17 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.files.FileTarget;
+import dev.clockwise.cli.keys.Fields;
 import dev.clockwise.cli.keys.KeyBatch;
 import dev.clockwise.cli.keys.KeyLines;
+import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +37,11 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
      * Counts the keys of a file, and writes those that move to {@code cold} where it is named, in the order of the file
      * and therefore on one thread.
      */
-    static KeyCounts of(Path file, @Nullable FileTarget cold, Terminal terminal, Placement before, Placement after) {
-        Counter counter = new Counter(before, after, cold);
-        KeyLines.count(file, terminal, cold == null ? KeyLines.threads() : 1, counter);
+    static KeyCounts of(
+            KeySource source, @Nullable FileTarget cold, Terminal terminal, Placement before, Placement after) {
+        Fields fields = Fields.of(source.raw(), cold != null && cold.isDevice() && terminal.screen());
+        Counter counter = new Counter(before, after, cold, fields);
+        KeyLines.count(source, terminal, cold == null ? KeyLines.threads() : 1, counter);
         return counter.counts();
     }
 
@@ -51,10 +55,13 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
         private final @Nullable ModuloCount modulo;
         private final List<Example> examples = new ArrayList<>();
         private final @Nullable FileTarget target;
+        private final Fields fields;
+        private final IdentityHashMap<Node, String> ids = new IdentityHashMap<>();
         private final Node[] from = new Node[KeyBatch.MOST];
         private final Node[] to = new Node[KeyBatch.MOST];
 
-        Counter(Placement before, Placement after, @Nullable FileTarget target) {
+        Counter(Placement before, Placement after, @Nullable FileTarget target, Fields fields) {
+            this.fields = fields;
             this.before = before;
             this.after = after;
             this.target = target;
@@ -64,7 +71,7 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
 
         @Override
         public Counter fresh() {
-            return new Counter(before, after, target);
+            return new Counter(before, after, target, fields);
         }
 
         KeyCounts counts() {
@@ -111,16 +118,20 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
             byte[] bytes = batch.bytes();
             int offset = batch.offset(moving);
             int length = batch.length(moving);
-            String former = Wording.id(from[moving]);
-            String next = Wording.id(to[moving]);
             if (examples.size() < EXAMPLES) {
                 String key = Wording.cut(Wording.key(bytes, offset, length), 60);
-                examples.add(new Example(batch.block(), key + " (" + former + " → " + next + ")"));
+                examples.add(new Example(
+                        batch.block(), key + " (" + Wording.id(from[moving]) + " → " + Wording.id(to[moving]) + ")"));
             }
             if (target != null) {
-                target.write(bytes, offset, length);
-                target.write("\t" + former + "\t" + next + "\n");
+                byte[] key = fields.key(bytes, offset, length);
+                target.write(key, 0, key.length);
+                target.write("\t" + field(from[moving]) + "\t" + field(to[moving]) + "\n");
             }
+        }
+
+        private String field(Node owner) {
+            return ids.computeIfAbsent(owner, node -> node.isNone() ? Wording.id(node) : Fields.id(node.id()));
         }
     }
 

@@ -6,6 +6,8 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.files.OutputFiles;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyName;
@@ -78,7 +80,10 @@ public final class PlanCommand implements Callable<Integer> {
     @Mixin
     private CopiesOption copies = new CopiesOption();
 
-    @Option(names = "--keys", paramLabel = "FILE", description = "Count these keys too, one a line.")
+    @Option(
+            names = "--keys",
+            paramLabel = "FILE",
+            description = "Count these keys too, one a line; - for standard input.")
     private @Nullable Path keys;
 
     @Option(
@@ -105,6 +110,9 @@ public final class PlanCommand implements Callable<Integer> {
 
     @Mixin
     private AskOption ask = new AskOption();
+
+    @Mixin
+    private RawOption raw = new RawOption();
 
     @Option(names = "--json", description = "One JSON document.")
     private boolean json;
@@ -144,7 +152,7 @@ public final class PlanCommand implements Callable<Integer> {
                 && after.replicas() == 1
                 && (!report.flows().isEmpty() || report.changes().ofAddressesOnly())
                 && after.nodes().stream()
-                        .anyMatch(node -> String.valueOf(node.address()).matches("rediss?://.*"))) {
+                        .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*"))) {
             terminal.printEvenUnread(() -> terminal.line(
                     Styled.dim("To make this change under traffic and take the keys along, use clockwise move.")));
         }
@@ -156,7 +164,8 @@ public final class PlanCommand implements Callable<Integer> {
         Placement from = TopologyOptions.place(terminal, before.topology());
         Placement to = TopologyOptions.place(terminal, after.topology());
         try (OutputFiles files = files()) {
-            KeyCounts counts = keys == null ? null : KeyCounts.of(keys, files.of("--cold"), terminal, from, to);
+            KeyCounts counts =
+                    keys == null ? null : KeyCounts.of(KeySource.of(keys, raw), files.of("--cold"), terminal, from, to);
             Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);

@@ -19,11 +19,23 @@ public final class Phase {
 
     /** Does {@code work}, which {@code what} names, and gives its result. */
     public static <T> T of(Terminal terminal, String what, Supplier<T> work) {
+        return after(SECOND, terminal, what, work);
+    }
+
+    /** Does one of many steps. It is named once a second has passed since {@code start}, by the terminal's clock. */
+    public static void step(Terminal terminal, long start, String what, Runnable step) {
+        after(Math.max(0, SECOND - (terminal.clock().getAsLong() - start)), terminal, what, () -> {
+            step.run();
+            return what;
+        });
+    }
+
+    private static <T> T after(long nanoseconds, Terminal terminal, String what, Supplier<T> work) {
         if (!terminal.errorScreen()) {
             return work.get(); // what a program reads does not depend on the time that something took
         }
         Phase phase = new Phase(terminal, what);
-        Runnable cancel = terminal.delay().after(SECOND, phase::tell);
+        Runnable cancel = terminal.delay().after(nanoseconds, phase::tell);
         try {
             return work.get();
         } finally {

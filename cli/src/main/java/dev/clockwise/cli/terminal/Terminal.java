@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param delay what runs a task after a time
  */
 public record Terminal(
-        InputStream in,
+        StandardInput in,
         Output out,
         PrintStream error,
         boolean typed,
@@ -40,6 +40,20 @@ public record Terminal(
         Delay delay) {
 
     private static final int DEFAULT_COLUMNS = 100;
+
+    /** A terminal with any stream as its standard input. */
+    public Terminal(
+            InputStream in,
+            Output out,
+            PrintStream error,
+            boolean typed,
+            boolean screen,
+            boolean errorScreen,
+            int columns,
+            LongSupplier clock,
+            Delay delay) {
+        this(new StandardInput(in), out, error, typed, screen, errorScreen, columns, clock, delay);
+    }
 
     /** The terminal of this process. The launcher tells its width, and which of the streams 0 to 2 are terminals. */
     public static Terminal standard() {

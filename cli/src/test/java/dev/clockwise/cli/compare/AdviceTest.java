@@ -39,7 +39,7 @@ class AdviceTest {
     }
 
     private static Comparison compare(Topology topology) {
-        return new Comparison(Scenario.of(topology)).measure(false);
+        return new Comparison(Scenario.of(topology), (what, step) -> step.run()).measure(false);
     }
 
     private static Row row(Comparison comparison, String name) {

@@ -74,7 +74,7 @@ class KeyWorkersTest {
     }
 
     private static KeyWorkers workers(InputStream in, int blockSize) {
-        return new KeyWorkers(new BlockReader(in, () -> {}, bytes -> {}), blockSize, MOST + 1);
+        return new KeyWorkers(new BlockReader(in), blockSize, MOST + 1);
     }
 
     private static List<Kept> sinks(int count) {

@@ -9,6 +9,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,16 @@ public record NodeAddress(
     /** The address of a node that waits for {@code clockwise up} to start its server. It names no host. */
     public static final String EMBEDDED = "embedded";
 
+    /** The remedy for a user or password that cannot be told from the rest of an address. */
+    public static final String ENCODE_LOGIN =
+            "in the user and password, write / as %2F, ? as %3F, # as %23, % as %25, a space as %20 and @ as %40";
+
+    /** The login reaches to the last {@code @} before the path. */
+    private static final Pattern PARTS =
+            Pattern.compile("(?is)(?<scheme>rediss?)://(?:(?<login>[^/?#]*)@)?(?<server>[^/?#]*)(?<rest>.*)");
+
+    private static final Pattern UNENCODED = Pattern.compile("%(?!\\p{XDigit}{2})|[\\s\\p{Cntrl}]");
+
     private static final int REDIS_PORT = 6379;
     private static final String IN_ID = "the id of a node names a user or password, and ids are shown everywhere: give"
             + " the node an id, and an address of its own; nothing was changed";
@@ -37,7 +49,7 @@ public record NodeAddress(
     /**
      * The address of a node: its attribute, or its id where it has none. {@code redis://user:password@host:port},
      * {@code rediss://…} for TLS, {@code host:port}, or a host with Redis's port. Nothing follows the port but {@code /}
-     * or {@code /0}.
+     * or {@code /0}. The scheme may have any case, the host underscores, and the password an {@code @}.
      *
      * @throws IllegalArgumentException if that is no address; the message does not show a password
      */
@@ -51,32 +63,38 @@ public record NodeAddress(
             throw new IllegalArgumentException("node " + node.quotedId() + " is embedded, and has no server now:"
                     + " serve its file with clockwise up -t FILE; nothing was changed");
         }
+        Matcher parts = PARTS.matcher(text.contains("://") ? text : "redis://" + bracketed(text));
+        if (!parts.matches()) {
+            throw refused(node);
+        }
+        String login = parts.group("login");
+        String rest = parts.group("rest");
+        if (node.address() == null && text.contains("@")) {
+            throw new IllegalArgumentException(IN_ID);
+        }
+        if (rest.contains("@") || (login != null && UNENCODED.matcher(login).find())) {
+            throw new IllegalArgumentException(
+                    whose(node) + " has a login that cannot be read: " + ENCODE_LOGIN + "; nothing was changed");
+        }
+        String server = parts.group("server");
+        URI uri;
         try {
-            URI uri = new URI(text.contains("://") ? text : "redis://" + bracketed(text));
-            boolean tls = "rediss".equals(uri.getScheme());
-            if ((!tls && !"redis".equals(uri.getScheme())) || uri.getHost() == null) {
-                throw refused(node);
-            }
-            String host = uri.getHost().startsWith("[")
-                    ? uri.getHost().substring(1, uri.getHost().length() - 1)
-                    : uri.getHost();
-            requireNothingElse(node, uri);
-            int port = uri.getPort() < 0 ? REDIS_PORT : uri.getPort();
-            if (port == 0 || port > 65_535) {
-                throw refused(node);
-            }
-            if (node.address() == null && uri.getRawUserInfo() != null) {
-                throw new IllegalArgumentException(IN_ID);
-            }
-            String[] secrets = uri.getRawUserInfo() == null
-                    ? new String[0]
-                    : uri.getRawUserInfo().split(":", 2);
-            String user = secrets.length == 2 && !secrets[0].isEmpty() ? decoded(secrets[0]) : null;
-            String password = secrets.length == 0 ? null : decoded(secrets[secrets.length - 1]);
-            return new NodeAddress(host, port, tls, user, password);
+            // URI takes no underscore in a host, but DNS and Docker Compose do.
+            uri = new URI("redis://" + server.replace('_', 'x') + rest);
         } catch (URISyntaxException e) {
             throw refused(node);
         }
+        int port = uri.getPort() < 0 ? REDIS_PORT : uri.getPort();
+        if (uri.getHost() == null || port == 0 || port > 65_535) {
+            throw refused(node);
+        }
+        requireNothingElse(node, uri);
+        int end = uri.getHost().length();
+        String host = server.startsWith("[") ? server.substring(1, end - 1) : server.substring(0, end);
+        String[] secrets = login == null ? new String[0] : login.split(":", 2);
+        String user = secrets.length == 2 && !secrets[0].isEmpty() ? decoded(secrets[0]) : null;
+        String password = secrets.length == 0 ? null : decoded(secrets[secrets.length - 1]);
+        return new NodeAddress(host, port, parts.group("scheme").equalsIgnoreCase("rediss"), user, password);
     }
 
     /** Refuses a database above all, which would be left out and another one served. */

@@ -26,6 +26,28 @@ class NodeAddressTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
+    private static NodeAddress of(String address) {
+        return NodeAddress.of(Node.of("a").withAddress(address));
+    }
+
+    @Test
+    void addressesAreReadAsPeopleTypeThem() {
+        assertThat(of("redis://app_cache_2:7000")).isEqualTo(new NodeAddress("app_cache_2", 7000, false, null, null));
+        assertThat(of("app_cache.my_net")).isEqualTo(new NodeAddress("app_cache.my_net", 6379, false, null, null));
+        assertThat(of("REDISS://me:a@b%40+%20c@[::1]:7000"))
+                .isEqualTo(new NodeAddress("::1", 7000, true, "me", "a@b@+ c"));
+        assertThat(of("Redis://@s@my_host")).isEqualTo(new NodeAddress("my_host", 6379, false, null, "@s"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s3/cret", "s3?cret", "s3#cret", "s3%cret", "s3@c/ret", "1/s3", "s3 cret"})
+    void aPasswordThatNeedsEncodingIsNamedButNotShown(String password) {
+        assertThatThrownBy(() -> of("redis://:" + password + "@host:7000"))
+                .hasMessageContaining("%2F")
+                .hasMessageNotContaining("s3")
+                .hasNoCause();
+    }
+
     @Test
     void theDatabaseThatIsServedMayBeNamed() {
         for (String rest : new String[] {"", "/", "/0"}) {

@@ -31,6 +31,19 @@ public final class DocumentFile {
             if (Files.isRegularFile(file) && Files.size(file) > TopologyDocument.MAX_BYTES) {
                 throw DocumentText.tooLong(name, Files.size(file));
             }
+            return read(in, name);
+        } catch (IOException e) {
+            throw new DocumentException(name, "cannot be read: " + reason(e), e);
+        }
+    }
+
+    /**
+     * The bytes of a stream, which stays open.
+     *
+     * @throws DocumentException if there are too many, or they cannot be read
+     */
+    public static byte[] read(InputStream in, String name) {
+        try {
             byte[] bytes = in.readNBytes(TopologyDocument.MAX_BYTES + 1);
             if (bytes.length > TopologyDocument.MAX_BYTES) {
                 throw DocumentText.tooLong(name, bytes.length);

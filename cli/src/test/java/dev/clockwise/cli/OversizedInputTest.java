@@ -1,0 +1,117 @@
+package dev.clockwise.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** With {@code -Xmx256m}, an input beyond a limit is refused by the name of that limit. */
+@Tag("long")
+class OversizedInputTest {
+
+    @TempDir
+    Path folder;
+
+    private String write(String name, String head, int parts, IntFunction<String> part, String tail)
+            throws IOException {
+        Path file = folder.resolve(name);
+        try (OutputStream plain = Files.newOutputStream(file);
+                OutputStream bytes = name.endsWith(".gz") ? new GZIPOutputStream(plain) : plain;
+                Writer out = new BufferedWriter(new OutputStreamWriter(bytes, UTF_8))) {
+            out.write(head);
+            for (int i = 0; i < parts; i++) {
+                out.write(part.apply(i));
+            }
+            out.write(tail);
+        }
+        return file.toString();
+    }
+
+    private String oneNode() throws IOException {
+        return Files.writeString(folder.resolve("one.yaml"), "clockwise: 1\nnodes: [{ id: p }]\n")
+                .toString();
+    }
+
+    private static String run(int code, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Clockwise.class.getName()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(said).isEqualTo(code);
+        return said;
+    }
+
+    @Test
+    void tooManyNodes() throws Exception {
+        String json = write(
+                "t.json",
+                "{\"clockwise\":1,\"nodes\":[",
+                1_000_000,
+                i -> "{\"id\":\"p" + i + "\"},",
+                "{\"id\":\"q\"}]}");
+        String yaml = write(
+                "t.yaml.gz",
+                "clockwise: 1\r\nnodes: []\r\nnext:\r\n nodes:\r\n",
+                1_000_001,
+                i -> " - id: p" + i + "\r\n",
+                "");
+        assertThat(run(2, "owner", "-t", json, "k")).contains("at most 1000000 nodes");
+        assertThat(run(2, "owner", "-t", yaml, "k")).contains(":1000005:4: a topology has at most 1000000 nodes");
+    }
+
+    @Test
+    void tooManyPoints() throws Exception {
+        String points = IntStream.range(0, 1000).mapToObj(Integer::toString).collect(Collectors.joining(","));
+        String json = write(
+                "t.json",
+                "{\"clockwise\":1,\"nodes\":[",
+                4001,
+                i -> "{\"id\":\"p" + i + "\",\"points\":[" + points + "]},",
+                "{\"id\":\"q\"}]}");
+        String slots = write(
+                "t.yaml",
+                "clockwise: 1\nplacement: { type: slot-table }\nnodes:\n",
+                100,
+                i -> "- { id: p" + i + ", slots: 0-999999 }\n",
+                "");
+        assertThat(run(2, "owner", "-t", json, "k")).contains("at most 4000000 points");
+        assertThat(run(2, "owner", "-t", slots, "k")).contains("at most 4000000 points");
+    }
+
+    @Test
+    void tooManyBytesOnceUnpacked() throws Exception {
+        String block = "#".repeat(1 << 20);
+        String packed = write("t.gz", "", 300, i -> block, "");
+        assertThat(run(2, "owner", "-t", packed, "k")).contains("at most 67108864 bytes");
+        assertThat(run(2, "balance", "--nodes", "p", "--keys", packed)).contains("at most 16777216 bytes");
+        assertThat(run(2, "diff", oneNode(), "--owners", packed)).contains("at most 16777216 bytes");
+    }
+
+    @Test
+    void ownersNeedNoMemoryForEachKey() throws Exception {
+        String owners = write("owners.tsv", "", 6_000_000, i -> "session:of:a:user:" + i + "\tp\n", "");
+        assertThat(run(0, "diff", oneNode(), "--owners", owners)).contains("Alike: 6,000,000 keys");
+        String swapped = write("swapped.tsv", "", 2_000_000, i -> "p\tkey:" + i + "\n", "");
+        assertThat(run(2, "diff", oneNode(), "--owners", swapped)).contains("at most 10,000 owners");
+    }
+}

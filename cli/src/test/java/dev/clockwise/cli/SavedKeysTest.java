@@ -1,0 +1,225 @@
+package dev.clockwise.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Placement;
+import dev.clockwise.testkit.SavedForm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Key lists and owners files give the same result however they were saved, or a warning says why they may not. */
+class SavedKeysTest {
+
+    private static final Placement RING = Placement.ring("x", "y", "z");
+    private static final String KEYS = keys(40);
+    private static final String OWNERS =
+            KEYS.lines().map(key -> key + "\t" + RING.owner(key).id() + "\n").collect(Collectors.joining());
+
+    private static final List<String> COUNTING_VERBS = List.of(
+            "balance -t RING --json --keys",
+            "plan -t RING --add w --json --keys",
+            "check -t RING --json --keys",
+            "diff RING MODULO --json --keys");
+
+    @TempDir
+    Path folder;
+
+    private static String keys(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "café:" + i + "\n").collect(Collectors.joining());
+    }
+
+    @BeforeEach
+    void writeTopologies() throws IOException {
+        String nodes = "clockwise: 1\nnodes: [{ id: x }, { id: 'y' }, { id: z }]\n";
+        Files.writeString(folder.resolve("ring.yaml"), nodes);
+        Files.writeString(folder.resolve("modulo.yaml"), nodes + "placement: { type: modulo }\n");
+    }
+
+    private CommandRun run(String words, byte[] input) {
+        return CommandRun.withInput(
+                input,
+                Stream.of(words.split(" ", -1))
+                        .map(word -> switch (word) {
+                            case "RING" -> folder.resolve("ring.yaml").toString();
+                            case "MODULO" -> folder.resolve("modulo.yaml").toString();
+                            case "FILE" -> folder.resolve("saved").toString();
+                            default -> word;
+                        })
+                        .toArray(String[]::new));
+    }
+
+    private CommandRun run(String words, String input) {
+        return run(words, input.getBytes(UTF_8));
+    }
+
+    private CommandRun runOnFile(String words, byte[] content) throws IOException {
+        Files.write(folder.resolve("saved"), content);
+        return run(words + " FILE", "");
+    }
+
+    @ParameterizedTest
+    @EnumSource(SavedForm.class)
+    void everyVerbReadsEveryForm(SavedForm form) throws IOException {
+        CommandRun owner = run("owner -t RING", form.of(KEYS));
+        assertThat(owner.text()).isEqualTo(OWNERS);
+        assertThat(owner.err()).isEmpty();
+        for (String verb : COUNTING_VERBS) {
+            String clean = runOnFile(verb, KEYS.getBytes(UTF_8)).text();
+            for (CommandRun saved : List.of(runOnFile(verb, form.of(KEYS)), run(verb + " -", form.of(KEYS)))) {
+                assertThat(saved.text()).as(verb).isNotEmpty().isEqualTo(clean);
+                assertThat(saved.err()).as(verb).isEmpty();
+            }
+        }
+        assertAlike(runOnFile("diff RING --owners", form.of(OWNERS)));
+        assertAlike(run("diff RING --owners -", form.of(OWNERS)));
+        assertThat(run("owner -t - café:0", form.of(Files.readString(folder.resolve("ring.yaml"))))
+                        .lines())
+                .containsExactly(OWNERS.lines().findFirst().orElseThrow());
+    }
+
+    private static void assertAlike(CommandRun diff) {
+        assertThat(diff.err()).isEmpty();
+        assertThat(diff.text()).contains("Alike: 40 keys");
+        assertThat(diff.code()).isZero();
+    }
+
+    @Test
+    void compareReadsKeysLikeTheOtherVerbs() throws IOException {
+        String verb = "compare -t RING --json --keys";
+        assertThat(run(verb + " -", SavedForm.GZIP_OF_POWERSHELL.of(KEYS)).text())
+                .isNotEmpty()
+                .isEqualTo(runOnFile(verb, KEYS.getBytes(UTF_8)).text());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CR", "CRLF", "GZIP_OF_POWERSHELL", "BLANK_LINES"})
+    void formsHoldAcrossBlocksAndThreads(SavedForm form) throws IOException {
+        String many = keys(80_000);
+        String verb = COUNTING_VERBS.get(0);
+        CommandRun saved = runOnFile(verb, form.of(many));
+        assertThat(saved.err()).isEmpty();
+        assertThat(saved.text()).isEqualTo(runOnFile(verb, many.getBytes(UTF_8)).text());
+    }
+
+    @Test
+    void joinedFilesAndLinesOfBlanksAreRead() {
+        String joined = "\ufeff" + KEYS.replace("café:20", "\ufeffcafé:20").replace("café:30", " \t\u00a0\ncafé:30");
+        CommandRun owner = run("owner -t RING", joined.replace("\n", "\r\r\n"));
+        assertThat(owner.text()).isEqualTo(OWNERS);
+        assertThat(owner.err()).isEmpty();
+    }
+
+    static Stream<Arguments> ambiguousLists() {
+        return Stream.of(
+                Arguments.of(KEYS.replaceAll("(?m)^.+$", "\"$0\""), "40 of 40 keys are in quotes"),
+                Arguments.of(KEYS.replaceAll("(?m)^.+$", "'$0'"), "40 of 40 keys are in quotes"),
+                Arguments.of("1) \"k\"\n2) \"l\"\n", "2 of 2 keys are in quotes"),
+                Arguments.of(KEYS.replace(":7\n", ":7 \n"), "a blank at the start or end of 1 of 40 keys"),
+                Arguments.of(KEYS.replace("café:7", "\u00a0café:7"), "a blank at the start or end of 1 of 40 keys"),
+                Arguments.of(KEYS.replace(":7\n", ":7\r\n"), "1 of 40 lines end with CR"),
+                Arguments.of("k\rl\nm\n", "a CR within its first key"),
+                Arguments.of("key,hits\nk,1\n", "several columns"),
+                Arguments.of(OWNERS, "several columns"),
+                Arguments.of("Key\n" + KEYS, "skipped \"Key\" as a header row"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ambiguousLists")
+    void anAmbiguousListGetsAWarningUnlessItIsRaw(String list, String cause) {
+        for (String verb : Stream.concat(
+                        Stream.of("owner -t RING"), COUNTING_VERBS.stream().map(each -> each + " -"))
+                .toList()) {
+            assertThat(run(verb, list).err())
+                    .as(verb)
+                    .startsWith("warning: standard input")
+                    .contains(cause, "--raw")
+                    .hasLineCount(1);
+            assertThat(run(verb + " --raw", list).err()).as(verb).isEmpty();
+        }
+    }
+
+    @Test
+    void aHeaderRowIsNoKeyButALoneWordIs() {
+        assertThat(run("owner -t RING", "\n\"key\"\n" + KEYS).text()).isEqualTo(OWNERS);
+        CommandRun alone = run("owner -t RING", "key\n");
+        assertThat(alone.text()).isEqualTo("key\t" + RING.owner("key").id() + "\n");
+        assertThat(alone.err()).isEmpty();
+    }
+
+    @Test
+    void rawKeysKeepEveryByte() {
+        List<String> keys = List.of("\ufeffk", "l\r", "", " ", "=m\tn", "\\x41");
+        CommandRun owner = run("owner -t RING --raw", String.join("\n", keys));
+        assertThat(owner.text())
+                .isEqualTo(keys.stream()
+                        .map(key -> key + "\t" + RING.owner(key).id() + "\n")
+                        .collect(Collectors.joining()));
+        assertThat(run("diff RING --raw --owners -", owner.out()).text()).contains("Alike: 6 keys");
+    }
+
+    static Stream<String> ownersFromSpreadsheets() {
+        return Stream.of(
+                "Key\tOwner\n" + OWNERS,
+                "\"cache key\"\t\"server name\"\n" + OWNERS.replaceAll("[^\t\n]+", "\"$0\""),
+                OWNERS.replace("\n", "\t\t\n") + "\t\t\t\n",
+                OWNERS.replace("\t", "\t ").replace("\n", "\u00a0\n"),
+                OWNERS.replaceAll("\t(.)", "\t\"$1,w\""));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ownersFromSpreadsheets")
+    void ownersMayComeFromASpreadsheet(String owners) {
+        assertAlike(run("diff RING --owners -", owners));
+    }
+
+    @Test
+    void ambiguousOwnersGetAWarning() {
+        assertThat(run("diff RING --owners -", OWNERS.replaceAll("(?m)^[^\t\n]+", "\"$0\""))
+                        .err())
+                .contains("warning: standard input: 40 of 40 keys are in quotes");
+        assertThat(run("diff RING --owners -", OWNERS.replace("\n", "\tx\n")).err())
+                .contains("warning: standard input: 40 of 40 lines have more than two columns");
+        assertThat(run("diff RING --owners -", OWNERS.replace("\t", " \t")).err())
+                .contains("warning: standard input: a blank at the start or end of 40 of 40 keys");
+    }
+
+    @Test
+    void aFaultNamesItsLineThoughLinesWereSkipped() {
+        assertThat(run("diff RING --owners -", "key\towner\n\n\nk\tx\n\nl,y\n").err())
+                .contains("standard input, line 6: a line must be KEY, a tab and OWNER");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"owner -t -", "balance -t - --keys -", "diff - -", "diff - --owners -"})
+    void standardInputIsReadOnce(String words) throws IOException {
+        CommandRun run = run(words, Files.readString(folder.resolve("ring.yaml")));
+        assertThat(run.err()).contains("standard input can be read only once");
+        assertThat(run.code()).isEqualTo(2);
+    }
+
+    @Test
+    void standardInputIsNoStore() {
+        assertThat(run("topology history -t -", "").err()).contains("standard input cannot be followed or changed");
+    }
+
+    @Test
+    void otherArchivesAreRefusedByName() throws IOException {
+        CommandRun run = runOnFile(COUNTING_VERBS.get(0), "PK\003\004 and so on".getBytes(UTF_8));
+        assertThat(run.err()).contains("a zip archive or a spreadsheet");
+        assertThat(run.code()).isEqualTo(2);
+    }
+}

@@ -1,0 +1,68 @@
+package dev.clockwise.cli.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Movement;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.placement.Slots;
+import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.testkit.Property;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The shortcuts for many nodes give the same figures as the long ways, and the work has a bound. */
+class ManyNodesTest {
+
+    private static List<Node> nodes(int count, IntUnaryOperator weight) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> Node.of("n" + i).withWeight(Integer.toString(weight.applyAsInt(i))))
+                .toList();
+    }
+
+    @Test
+    void moduloMovesWhatItsFlowsSay() {
+        Property.check("a change under modulo", 40, random -> {
+            int heaviest = random.nextInt(1, 5);
+            Topology topology =
+                    Topology.of(ModuloRule.NATIVE, nodes(random.nextInt(3, 12), i -> 1 + random.nextInt(heaviest)));
+            String id = "n" + random.nextInt(3);
+            Placement with = Placement.of(topology);
+            Placement without = Placement.of(topology.minus(id));
+            NodeMovement found = ModuloChange.of(with, without, id).orElseThrow();
+            assertThat(found).isEqualTo(NodeMovement.ofLeave(Movement.of(with, without), id));
+            assertThat(found).isEqualTo(NodeMovement.ofJoin(Movement.of(without, with), id));
+        });
+    }
+
+    @Test
+    void theHeirOfASlotIsSecondInItsList() {
+        for (int heaviest = 1; heaviest <= 3; heaviest++) {
+            int weights = heaviest;
+            Slots slots = (Slots) Placement.of(Topology.of(SlotsRule.ofBits(10), nodes(9, i -> 1 + i % weights)))
+                    .ownership();
+            for (int slot = 0; slot < slots.cells(); slot++) {
+                assertThat(slots.nodes().get(slots.heirNumber(slot)))
+                        .isEqualTo(slots.owners(slot, 2).get(1));
+            }
+        }
+    }
+
+    @Test
+    void slotsThatRankEveryNodeAreLeftOutOfLargeComparisonsUnlessTheyAreInUse() {
+        assertThat(leftOut(1_000)).isEmpty();
+        assertThat(leftOut(2_000)).containsExactly("slots 2^18", "slots 2^16 to 1.02");
+        assertThat(leftOut(10_000)).containsExactly("slots 2^18", "slots 2^16 to 1.02");
+    }
+
+    private static List<String> leftOut(int nodes) {
+        return Candidates.of(Topology.of(SlotsRule.ofBits(16), nodes(nodes, i -> 1))).stream()
+                .filter(candidate -> candidate.tooSlowFor(nodes).isPresent())
+                .map(Candidate::name)
+                .toList();
+    }
+}
