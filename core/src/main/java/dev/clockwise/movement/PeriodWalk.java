@@ -7,7 +7,9 @@ import dev.clockwise.placement.KeyMeasure;
 import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.Residues;
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -60,13 +62,14 @@ final class PeriodWalk {
 
     /** The share of keys that change their owner. Needs no memory for each pair of nodes. */
     Share moved() {
-        return shares(
-                2,
-                (from, to) -> ArcList.node(before, from)
-                                .id()
-                                .equals(ArcList.node(after, to).id())
-                        ? 0
-                        : 1)[1];
+        Map<String, Integer> numbers = new HashMap<>();
+        for (int to = 0; to <= after.nodes().size(); to++) {
+            numbers.put(ArcList.node(after, to).id(), to);
+        }
+        int[] same = IntStream.rangeClosed(0, before.nodes().size())
+                .map(from -> numbers.getOrDefault(ArcList.node(before, from).id(), -1))
+                .toArray();
+        return shares(2, (from, to) -> same[from] == to ? 0 : 1)[1];
     }
 
     /** Sorts positions into groups by the numbers of their two owners, and gives the share of each group. */

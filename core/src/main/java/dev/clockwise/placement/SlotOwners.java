@@ -74,14 +74,16 @@ final class SlotOwners {
     void limit(List<Node> nodes, BigDecimal capacity) {
         int[] limits = limits(nodes, capacity);
         int[] loads = new int[limits.length];
-        for (char owner : owners) {
-            loads[owner]++;
+        int[][] held = new int[limits.length][];
+        Arrays.setAll(held, node -> new int[1]);
+        for (int slot = 0; slot < owners.length; slot++) {
+            give(slot, owners[slot], held, loads);
         }
         for (boolean over = true; over; ) {
             over = false;
             for (int node = 0; node < limits.length; node++) {
                 if (loads[node] > limits[node]) {
-                    passOn(node, limits[node], loads);
+                    passOn(node, limits[node], held, loads);
                     over = true;
                 }
             }
@@ -100,23 +102,26 @@ final class SlotOwners {
         return limits;
     }
 
-    private void passOn(int node, int limit, int[] loads) {
-        long[] draws = new long[loads[node]];
-        for (int slot = 0, found = 0; found < draws.length; slot++) {
-            if (owners[slot] == node) {
-                draws[found++] = scores.draw(slot, node) + Long.MIN_VALUE; // in unsigned order
-            }
+    /** The slots of a node are the first {@code loads[node]} of {@code held[node]}. */
+    private void give(int slot, int node, int[][] held, int[] loads) {
+        if (loads[node] == held[node].length) {
+            held[node] = Arrays.copyOf(held[node], 2 * loads[node]);
         }
+        held[node][loads[node]++] = slot;
+        owners[slot] = (char) node;
+    }
+
+    private void passOn(int node, int limit, int[][] held, int[] loads) {
+        int[] slots = Arrays.copyOf(held[node], loads[node]);
+        long[] draws = new long[slots.length];
+        Arrays.setAll(draws, i -> scores.draw(slots[i], node) + Long.MIN_VALUE); // in unsigned order
         Arrays.sort(draws);
         // The draws of one node for different slots differ, for mixing is one to one.
         long leastKept = draws[draws.length - limit];
-        for (int slot = 0; slot < owners.length; slot++) {
-            if (owners[slot] == node && scores.draw(slot, node) + Long.MIN_VALUE < leastKept) {
-                int next = scores.after(slot, node);
-                owners[slot] = (char) next;
-                loads[node]--;
-                loads[next]++;
-            }
+        loads[node] = 0;
+        for (int slot : slots) {
+            boolean kept = scores.draw(slot, node) + Long.MIN_VALUE >= leastKept;
+            give(slot, kept ? node : scores.after(slot, node), held, loads);
         }
     }
 

@@ -77,7 +77,7 @@ final class DraftRing {
 
     /** Gives a node positions that have no owner yet. */
     void add(BigInteger end, BigInteger length, String owner) {
-        OwnedArc arc = new OwnedArc(end.mod(space), length, owner);
+        OwnedArc arc = new OwnedArc(wrapped(end), length, owner);
         OwnedArc before = byEnd.get(start(arc));
         OwnedArc after = byStart.get(arc.end);
         if (before != null && before.owner.equals(owner)) {
@@ -101,6 +101,11 @@ final class DraftRing {
 
     /** The position just before an arc. */
     private BigInteger start(OwnedArc arc) {
-        return arc.end.subtract(arc.length).mod(space);
+        return wrapped(arc.end.subtract(arc.length));
+    }
+
+    /** Nearly all positions lie in the space already, and a division is slow. */
+    private BigInteger wrapped(BigInteger position) {
+        return position.signum() >= 0 && position.compareTo(space) < 0 ? position : position.mod(space);
     }
 }
