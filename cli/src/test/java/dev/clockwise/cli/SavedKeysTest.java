@@ -188,6 +188,7 @@ class SavedKeysTest {
 
     @Test
     void ambiguousOwnersGetAWarning() {
+        assertThat(run("diff RING --owners -", "x\tk\n").err()).contains("put KEY before OWNER");
         assertThat(run("diff RING --owners -", OWNERS.replaceAll("(?m)^[^\t\n]+", "\"$0\""))
                         .err())
                 .contains("warning: standard input: 40 of 40 keys are in quotes");

@@ -77,7 +77,11 @@ public final class OwnerLines {
                 || isId.test(owner)
                 || !HEADER.matcher(new String(bytes, from, Math.min(to - from, 200), UTF_8))
                         .matches()) {
-            sink.accept(key(bytes, from, tab, isQuoted(field)), owner);
+            byte[] key = key(bytes, from, tab, isQuoted(field));
+            if (doubts.keys() == 1 && !isId.test(owner) && isId.test(new String(key, UTF_8))) {
+                doubts.add("its first key is a node, and its first owner is none: put KEY before OWNER");
+            }
+            sink.accept(key, owner);
         }
     }
 
