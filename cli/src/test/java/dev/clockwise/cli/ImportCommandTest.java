@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.testkit.SavedForm;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +59,46 @@ class ImportCommandTest {
                                 + " (line 11), server_failure_limit (line 9), server_retry_timeout (line 8), timeout"
                                 + " (line 10)");
         assertThat(run.code()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'192.0.2.1:0@16379,,tls-port=6380', 192.0.2.1, true", "2001:db8::9:6380@16380, 2001:db8::9, false"})
+    void aRouterReadsAnImportedAddressAsTheSameServer(String printed, String host, boolean tls) {
+        String nodes =
+                "$ redis-cli cluster nodes\n" + "5".repeat(40) + " " + printed + " master - 0 0 1 connected 0-16383\n";
+        CommandRun run = CommandRun.withInput(SavedForm.GZIP_OF_POWERSHELL.of(nodes), "import", "-");
+        assertThat(run.code()).isZero();
+        Node master = TopologyDocument.parse(run.text(), "imported").nodes().get(0);
+        assertThat(NodeAddress.of(master)).isEqualTo(new NodeAddress(host, 6380, tls, null, null));
+    }
+
+    @Test
+    void racksEndWithAWarning() throws IOException {
+        CommandRun run = CommandRun.of(
+                "import",
+                file(
+                        "ring.txt",
+                        "Datacenter: north",
+                        "Address Rack Status State Load Owns Token",
+                        "192.0.2.1 one Up Normal 1 GiB ? -9",
+                        "192.0.2.2 one Up Normal 1 GiB ? 4",
+                        "192.0.2.3 two Up Normal 1 GiB ? 7"));
+        assertThat(run.err()).contains(":3: warning: the racks one, two became zones");
+        assertThat(run.code()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void tenThousandServersOfKetamaAreImported() throws IOException {
+        String servers = IntStream.range(0, 10_000)
+                .mapToObj(i -> "  - cache-" + i + ".test:6379:1")
+                .collect(Collectors.joining("\n"));
+        CommandRun run = CommandRun.of("import", file("large.yml", "large:", "  redis: true", "  servers:", servers));
+        assertThat(run.code()).isZero();
+        assertThat(Placement.of(TopologyDocument.parse(run.text(), "imported"))
+                        .ownership()
+                        .nodes())
+                .hasSize(10_000);
     }
 
     @Test

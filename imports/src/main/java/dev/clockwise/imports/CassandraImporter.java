@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** What {@code nodetool ring} of Apache Cassandra prints: a pool for each data centre. */
 final class CassandraImporter {
 
-    private static final Pattern DATACENTER = Pattern.compile("Datacenter: .*");
-    private static final Pattern HEAD = Pattern.compile("Address[ \\t].*Token[ \\t]*");
+    private static final Pattern DATACENTER = Pattern.compile("\\s*+Datacenter:\\s.*");
+    private static final Pattern HEAD = Pattern.compile("\\s*+Address[ \\t].*Token[ \\t]*");
+    private static final Pattern PROSE = Pattern.compile("\\s*+(Warning:|Note:|To view status).*");
     private static final Pattern TOKEN = Pattern.compile("-?[0-9]{1,39}");
 
     /** Half the space of Murmur3Partitioner, whose tokens go from -2^63 to 2^63 - 1. */
@@ -39,6 +40,8 @@ final class CassandraImporter {
         Map<Pool, Map<String, Member>> centres = new LinkedHashMap<>();
         @Nullable Pool pool = null;
         boolean rows = false;
+        // The last token stands alone above the rows. It stays in this map until its row is seen.
+        Map<Pool, Word> lastTokens = new HashMap<>();
         for (int line = 1; line <= source.lines().size(); line++) {
             List<Word> words = source.words(line);
             String first = words.isEmpty() ? "" : words.get(0).text();
@@ -48,15 +51,29 @@ final class CassandraImporter {
                 rows = false;
             } else if (first.equals("Address")) {
                 rows = true;
-            } else if (first.startsWith("Warning:") || first.startsWith("Note:")) {
-                break;
-            } else if (rows && words.size() > 1 && pool != null) {
-                addRow(pool, centres.getOrDefault(pool, Map.of()), words);
+            } else if (rows
+                    && pool != null
+                    && !words.isEmpty()
+                    && !PROSE.matcher(source.lines().get(line - 1)).matches()) {
+                Map<String, Member> members = centres.getOrDefault(pool, Map.of());
+                if (members.isEmpty() && words.size() == 1) {
+                    lastTokens.put(pool, words.get(0));
+                } else {
+                    addRow(pool, members, words);
+                    lastTokens.computeIfPresent(
+                            pool,
+                            (unused, last) ->
+                                    last.is(words.get(words.size() - 1).text()) ? null : last);
+                }
             }
         }
         if (centres.isEmpty()) {
             throw source.place(1, 1).error("what nodetool ring prints must have a line Datacenter: (had none)");
         }
+        lastTokens.forEach((cut, token) -> cut.warn(
+                token.place(),
+                "no row has the last token, " + Wording.brief(token.text())
+                        + ": the output is cut short, so import all of it"));
         end(centres);
         return List.copyOf(centres.keySet());
     }
@@ -134,12 +151,18 @@ final class CassandraImporter {
                         "the tokens could be those of either partitioner: they are taken to be those of"
                                 + " Murmur3Partitioner");
             }
-            members.values().forEach(member -> addNode(pool, member, !large));
-            if (members.values().stream().map(Member::rack).distinct().count() > 1) {
-                pool.note(
+            List<String> racks =
+                    members.values().stream().map(Member::rack).distinct().toList();
+            members.values().forEach(member -> addNode(pool, member, !large, racks.size() > 1));
+            if (racks.size() > 1 && racks.size() < members.size()) {
+                pool.warn(
                         first,
-                        "racks were left out: copies are placed as SimpleStrategy does, on the next nodes whatever"
-                                + " their racks");
+                        "the racks "
+                                + Wording.list(
+                                        racks.stream().map(Wording::brief).toList(), 8)
+                                + " became zones, but the output does not tell the strategy: up to "
+                                + (racks.size() + 1)
+                                + " copies lie where NetworkTopologyStrategy puts them; for SimpleStrategy, remove the zones");
             }
             tellOfOthers(pool, centres);
         });
@@ -183,7 +206,7 @@ final class CassandraImporter {
         }
     }
 
-    private static void addNode(Pool pool, Member member, boolean signed) {
+    private static void addNode(Pool pool, Member member, boolean signed, boolean zoned) {
         List<Position> points = new ArrayList<>();
         member.tokens.forEach((token, word) -> {
             BigInteger point = signed ? token.add(HALF) : token;
@@ -199,6 +222,7 @@ final class CassandraImporter {
         Word address = member.address;
         pool.node(
                 address.place(),
-                address.place().check(() -> Node.of(address.text()).withPoints(points)));
+                address.place()
+                        .check(() -> Node.of(address.text()).withPoints(points).withZone(zoned ? member.rack : null)));
     }
 }

@@ -5,6 +5,7 @@ import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The configuration of another system, such as twemproxy or nginx.
@@ -30,21 +31,31 @@ public record Configuration(String name, List<Pool> pools) {
      * @throws DocumentException if the file cannot be read, has no known format or is malformed
      */
     public static Configuration read(Path file) {
-        byte[] content = DocumentFile.read(file);
         String name = file.toString();
-        Format format = Format.guess(content, name)
+        return parse(DocumentFile.read(file), name)
                 .orElseThrow(() -> new DocumentException(name, "looks like none of the formats " + Format.names()));
-        return parse(content, name, format);
     }
 
     /**
-     * Reads UTF-8 in a given format.
+     * Reads the content of a file, and guesses its format. It is empty for unknown text. The content may be saved as
+     * UTF-16 or gzip, stand between prompts, or lie in a Kubernetes manifest.
+     *
+     * @param name what messages call the content
+     * @throws DocumentException at the first line that is malformed, or if the text is known to be no configuration
+     */
+    public static Optional<Configuration> parse(byte[] content, String name) {
+        return ConfigurationReader.read(Source.of(name, content), null).map(pools -> new Configuration(name, pools));
+    }
+
+    /**
+     * Reads the content of a file in a given format.
      *
      * @param name what messages call the content
      * @throws DocumentException at the first line that is malformed
      */
     public static Configuration parse(byte[] content, String name, Format format) {
-        return new Configuration(name, format.read(Source.of(name, content)));
+        return new Configuration(
+                name, ConfigurationReader.read(Source.of(name, content), format).orElseThrow());
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Wording;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,19 @@ import org.jspecify.annotations.Nullable;
 final class EnvoyEndpoints {
 
     private static final Pattern IP = Pattern.compile("[0-9.]+");
-    private static final Set<String> AWAY = Set.of("UNHEALTHY", "DRAINING", "TIMEOUT");
+
+    /** An IPv6 address with an upper-case digit, a leading zero, or zeros that Envoy writes as two colons. */
+    private static final Pattern LONG_IPV6 =
+            Pattern.compile("\\[.*([A-F]|\\b0[0-9a-f]|\\b0:0\\b|\\b0::|::0\\b).*]:\\d+");
+
+    /** By number. */
+    private static final List<String> HEALTH =
+            List.of("UNKNOWN", "HEALTHY", "UNHEALTHY", "DRAINING", "TIMEOUT", "DEGRADED");
+
+    private static final List<String> AWAY = HEALTH.subList(2, HEALTH.size());
+
+    /** Envoy's default. While the healthy part of the endpoints times this is below 100 %, others get requests too. */
+    private static final int OVERPROVISIONING_PERCENT = 140;
 
     private static final Set<String> ASSIGNMENT = Set.of("@type", "clusterName", "endpoints", "policy");
     private static final Set<String> LOCALITY = Set.of("lbEndpoints", "loadBalancingWeight", "priority");
@@ -24,6 +37,8 @@ final class EnvoyEndpoints {
     private final EnvoyPolicy policy;
     private final String type;
     private int localities;
+    private int endpointCount;
+    private int healthyCount;
 
     EnvoyEndpoints(Pool pool, EnvoyPolicy policy, String type) {
         this.pool = pool;
@@ -40,7 +55,9 @@ final class EnvoyEndpoints {
                     cluster.place(),
                     type.equals("EDS")
                             ? "its endpoints come from a management server (EDS): they are not in this file"
-                            : "it has no load_assignment with endpoints");
+                            : cluster.find("hosts") != null
+                                    ? "it lists hosts, as version 2 of the API did: write them as load_assignment"
+                                    : "it has no load_assignment with endpoints");
             return;
         }
         for (Value locality : groups.sequence("endpoints").items()) {
@@ -49,6 +66,17 @@ final class EnvoyEndpoints {
         }
         if (!pool.hasNodes()) {
             pool.refuse(cluster.place(), "it has no endpoints");
+        }
+        Word factor = Fields.word(
+                Fields.mapping(Fields.mapping(cluster, "load_assignment"), "policy"), "overprovisioning_factor");
+        long percent = factor == null
+                ? OVERPROVISIONING_PERCENT
+                : factor.integer("overprovisioning_factor", 1, 4_294_967_295L);
+        if (healthyCount < endpointCount && healthyCount * percent < endpointCount * 100L) {
+            pool.warn(
+                    cluster.place(),
+                    "only " + healthyCount + " of " + endpointCount
+                            + " endpoints are healthy: Envoy may then send keys to the others, or to the next priority");
         }
     }
 
@@ -91,8 +119,10 @@ final class EnvoyEndpoints {
         long weighs = weight == null ? 1 : weight.integer("load_balancing_weight", 1, 999_999_999);
         Place place = described.place();
         String address = address(place, endpoint);
-        Word health = Fields.word(described, "health_status");
-        boolean sick = health != null && AWAY.contains(health.text());
+        Word health = Fields.choice(described, "health_status", HEALTH);
+        boolean sick = health != null && AWAY.contains(health.oneOf("health_status", HEALTH));
+        endpointCount++;
+        healthyCount += sick ? 0 : 1;
         boolean away = sick || (policy.weighsLocalities() && localityWeight == 0);
         if (health != null && sick) {
             pool.note(
@@ -135,6 +165,11 @@ final class EnvoyEndpoints {
                     "the points of " + Wording.quoted(address)
                             + " are made from the address that its name resolves to: write"
                             + " addresses in place of names");
+        } else if (LONG_IPV6.matcher(address).matches()) {
+            pool.warn(
+                    place,
+                    "Envoy hashes an IPv6 address in its shortest form, in lower case: write " + Wording.quoted(address)
+                            + " that way");
         }
         return address;
     }

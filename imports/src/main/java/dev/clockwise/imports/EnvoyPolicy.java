@@ -33,25 +33,36 @@ record EnvoyPolicy(boolean useHostname, boolean weighsLocalities) {
 
     private static final Set<String> COMMON = Set.of("consistentHashingLbConfig", "localityWeightedLbConfig");
 
-    /** Says in the pool how keys are placed; null, and the reason in the pool, where they are not. */
-    static @Nullable EnvoyPolicy of(Pool pool, Mapping cluster) {
+    /** By number; 4 is reserved. */
+    private static final List<String> POLICIES =
+            List.of("ROUND_ROBIN", "LEAST_REQUEST", "RING_HASH", "RANDOM", "4", "MAGLEV");
+
+    /** By number. The typed policy begins with the first, the field of a cluster with the second. */
+    private static final List<String> POINT_HASHES = List.of("DEFAULT_HASH", "XX_HASH", "MURMUR_HASH_2");
+
+    /**
+     * Says in the pool how keys are placed; null, and the reason in the pool, where they are not.
+     *
+     * @param redis whether the cluster is behind the Redis filter
+     */
+    static @Nullable EnvoyPolicy of(Pool pool, Mapping cluster, boolean redis) {
         Mapping policies = Fields.mapping(cluster, "load_balancing_policy");
         Mapping common = Fields.mapping(cluster, "common_lb_config");
         if (policies != null) {
-            return typed(pool, policies, common);
+            return typed(pool, policies, common, redis);
         }
-        Word policy = Fields.word(cluster, "lb_policy");
+        Word policy = Fields.choice(cluster, "lb_policy", POLICIES);
         if (policy == null) {
             pool.refuse(cluster.place(), "without lb_policy, Envoy goes round the endpoints, so no key has one");
             return null;
         }
         return switch (policy.text()) {
             case "RING_HASH" -> {
-                placeOnRing(pool, Fields.mapping(cluster, "ring_hash_lb_config"));
+                placeOnRing(pool, Fields.mapping(cluster, "ring_hash_lb_config"), POINT_HASHES.subList(1, 3), redis);
                 yield policy(pool, policy.place(), common, null);
             }
             case "MAGLEV" -> {
-                placeInTable(pool, Fields.mapping(cluster, "maglev_lb_config"));
+                placeInTable(pool, Fields.mapping(cluster, "maglev_lb_config"), redis);
                 yield policy(pool, policy.place(), common, null);
             }
             default -> {
@@ -63,20 +74,18 @@ record EnvoyPolicy(boolean useHostname, boolean weighsLocalities) {
     }
 
     /** The first policy that Envoy knows decides; others stand there for older versions. */
-    private static @Nullable EnvoyPolicy typed(Pool pool, Mapping policies, @Nullable Mapping common) {
-        Value list = Fields.find(policies, "policies");
-        for (Value each :
-                list == null ? List.<Value>of() : list.sequence("policies").items()) {
+    private static @Nullable EnvoyPolicy typed(Pool pool, Mapping policies, @Nullable Mapping common, boolean redis) {
+        for (Value each : Fields.items(policies, "policies")) {
             Mapping extension = Fields.mapping(each.mapping("a policy"), "typed_extension_config");
             Mapping config = Fields.mapping(extension, "typed_config");
             Word type = Fields.word(config, "@type");
             String name = type == null ? "" : type.text();
             if (name.endsWith("ring_hash.v3.RingHash")) {
-                placeOnRing(pool, config);
+                placeOnRing(pool, config, POINT_HASHES, redis);
                 return policy(pool, each.place(), common, config);
             }
             if (name.endsWith("maglev.v3.Maglev")) {
-                placeInTable(pool, config);
+                placeInTable(pool, config, redis);
                 return policy(pool, each.place(), common, config);
             }
             pool.refuse(
@@ -89,20 +98,20 @@ record EnvoyPolicy(boolean useHostname, boolean weighsLocalities) {
         return null;
     }
 
-    private static void placeOnRing(Pool pool, @Nullable Mapping config) {
-        pool.dialect("envoy-ring-hash");
+    private static void placeOnRing(Pool pool, @Nullable Mapping config, List<String> hashes, boolean redis) {
+        pool.dialect(redis ? "envoy-redis-ring-hash" : "envoy-ring-hash");
         EnvoyImporter.leaveOut(pool, config, RING);
         readSize(pool, config, "minimum_ring_size", 1, 8_388_608);
         readSize(pool, config, "maximum_ring_size", 1, 8_388_608);
-        Word hash = Fields.word(config, "hash_function");
+        Word hash = Fields.choice(config, "hash_function", hashes);
         if (hash != null) {
             String function = hash.oneOf("hash_function", List.of("XX_HASH", "MURMUR_HASH_2", "DEFAULT_HASH"));
             pool.parameter("hashFunction", hash.place(), function.equals("DEFAULT_HASH") ? "XX_HASH" : function);
         }
     }
 
-    private static void placeInTable(Pool pool, @Nullable Mapping config) {
-        pool.dialect("envoy-maglev");
+    private static void placeInTable(Pool pool, @Nullable Mapping config, boolean redis) {
+        pool.dialect(redis ? "envoy-redis-maglev" : "envoy-maglev");
         EnvoyImporter.leaveOut(pool, config, TABLE);
         readSize(pool, config, "table_size", 2, 5_000_011);
     }
@@ -115,7 +124,9 @@ record EnvoyPolicy(boolean useHostname, boolean weighsLocalities) {
     }
 
     private static EnvoyPolicy policy(Pool pool, Place place, @Nullable Mapping common, @Nullable Mapping config) {
-        pool.note(place, "a key here is what the hash policy of the route makes, such as the value of a header");
+        if (pool.hasDialect("envoy-ring-hash") || pool.hasDialect("envoy-maglev")) {
+            pool.note(place, "a key here is what the hash policy of the route makes, such as the value of a header");
+        }
         Mapping ofCommon = Fields.mapping(common, "consistent_hashing_lb_config");
         Mapping ofConfig = Fields.mapping(config, "consistent_hashing_lb_config");
         EnvoyImporter.leaveOut(pool, common, COMMON);

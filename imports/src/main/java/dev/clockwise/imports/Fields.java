@@ -3,11 +3,15 @@ package dev.clockwise.imports;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds optional fields of Envoy and mcrouter. A name may be spelled {@code like_this} or {@code likeThis}. */
 final class Fields {
+
+    private static final Set<String> TRUE = Set.of("true", "yes", "y", "on");
+    private static final Set<String> FALSE = Set.of("false", "no", "n", "off", "null", "~", "");
 
     private Fields() {}
 
@@ -53,9 +57,34 @@ final class Fields {
         return found == null ? null : Word.of(found, name);
     }
 
-    /** Whether a field is there and says true. */
+    /** Whether a field is there and says true, in a spelling of YAML 1.1. */
     static boolean isTrue(@Nullable Mapping mapping, String name) {
         Word found = word(mapping, name);
-        return found != null && found.is("true");
+        String text = found == null ? "false" : found.text().toLowerCase(Locale.ROOT);
+        if (found != null && !TRUE.contains(text) && !FALSE.contains(text)) {
+            throw found.isNot(name, "true or false");
+        }
+        return TRUE.contains(text);
+    }
+
+    /**
+     * The value of an enum of protobuf, in upper case; null where there is none. Envoy takes any case, and the number.
+     *
+     * @param byNumber the names, in the order of their numbers
+     */
+    static @Nullable Word choice(@Nullable Mapping mapping, String name, List<String> byNumber) {
+        Word found = word(mapping, name);
+        if (found == null) {
+            return null;
+        }
+        String text = found.text().toUpperCase(Locale.ROOT);
+        boolean number = text.matches("\\d") && Integer.parseInt(text) < byNumber.size();
+        return new Word(number ? byNumber.get(Integer.parseInt(text)) : text, found.place());
+    }
+
+    /** The items of the list in a field; none where there is none. */
+    static List<Value> items(@Nullable Mapping mapping, String name) {
+        Value found = mapping == null ? null : find(mapping, name);
+        return found == null ? List.of() : found.sequence(name).items();
     }
 }

@@ -40,10 +40,14 @@ public enum Format {
      * Guesses the format from the content. It is empty for a document of Clockwise, and for unknown text.
      *
      * @param name what messages call the content
-     * @throws DocumentException if the content is not plain text
+     * @throws DocumentException if the content is not text, or is a Kubernetes manifest without a configuration
      */
     public static Optional<Format> guess(byte[] content, String name) {
-        Source source = Source.of(name, content);
+        return ConfigurationReader.guess(Source.of(name, content));
+    }
+
+    /** The format of a text that is not wrapped. */
+    static Optional<Format> of(Source source) {
         return source.isOwnDocument()
                 ? Optional.empty()
                 : Arrays.stream(values())

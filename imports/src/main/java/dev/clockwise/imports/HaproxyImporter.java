@@ -48,6 +48,12 @@ final class HaproxyImporter {
     private static final Pattern TEMPLATE = Pattern.compile("(?:(\\d{1,7})-)?(\\d{1,7})");
     private static final int MOST_OF_A_TEMPLATE = 100_000;
 
+    /** The most servers that all templates of a file make together. */
+    private static final int MAX_TEMPLATE_SERVERS = 200_000;
+
+    private static final Pattern KEYWORD = Pattern.compile("[\\w.-]+");
+    private static final Pattern FAMILY = Pattern.compile("^(?:ipv|tcp)[46]?@");
+
     private HaproxyImporter() {}
 
     static boolean recognizes(Source source) {
@@ -69,6 +75,7 @@ final class HaproxyImporter {
         private HaproxySettings settings = new HaproxySettings();
         private @Nullable Pool pool;
         private boolean inDefaults;
+        private int templateServers;
         private final Map<String, Word> given = new HashMap<>();
         private final List<HaproxyServer> servers = new ArrayList<>();
 
@@ -85,6 +92,11 @@ final class HaproxyImporter {
                     continue;
                 }
                 Word first = words.get(0);
+                if (!Word.isAscii(first.text())
+                        || ((pool != null || inDefaults)
+                                && !KEYWORD.matcher(first.text()).matches())) {
+                    throw first.isNot("a keyword", "of ASCII letters, digits, dots and dashes");
+                }
                 if (SECTIONS.contains(first.text())) {
                     begun = true;
                     end();
@@ -181,6 +193,10 @@ final class HaproxyImporter {
                     override(first);
                     settings.balanceFactor = words.size() > 1 ? words.get(1) : first;
                 }
+                case "mode" -> {
+                    settings.http = indexOf(words, "http") > 0;
+                    settings.leaveOut(words);
+                }
                 case "cookie" -> settings.cookie = first;
                 case "default-server" -> settings.server.take(words.subList(1, words.size()), settings);
                 case "server" -> addServer(words);
@@ -211,6 +227,13 @@ final class HaproxyImporter {
             if (words.size() < 3) {
                 throw words.get(0).error("a server must have a name and an address (was cut short)");
             }
+            if (words.get(2).text().startsWith("_")) {
+                pool.warn(
+                        words.get(2).place(),
+                        "the address and the weight of server "
+                                + Wording.quoted(words.get(1).text())
+                                + " come from an SRV record, which is not in this file");
+            }
             servers.add(server(words.get(1), words.get(1).text(), words));
         }
 
@@ -230,6 +253,13 @@ final class HaproxyImporter {
             int last = Integer.parseInt(range.group(2));
             if (last < first || last - first >= MOST_OF_A_TEMPLATE) {
                 throw words.get(2).isNot("how many servers a template makes", "1 to " + MOST_OF_A_TEMPLATE);
+            }
+            templateServers += last - first + 1;
+            if (templateServers > MAX_TEMPLATE_SERVERS) {
+                throw words.get(2)
+                        .error("the templates of a file must make at most " + MAX_TEMPLATE_SERVERS + " servers (were "
+                                + templateServers
+                                + " with this one): lower their numbers, or import only the backend that you need");
             }
             pool.warn(
                     words.get(0).place(),
@@ -259,7 +289,7 @@ final class HaproxyImporter {
             pools.add(ended);
             settings.tellOfLeftOut(ended);
             HaproxyRule.chooseRule(ended, settings, servers);
-            servers.forEach(server -> addNode(ended, server));
+            servers.forEach(server -> addNode(ended, server, settings.http));
             if (settings.cookie != null && servers.stream().anyMatch(server -> server.options().cookie)) {
                 ended.warn(
                         settings.cookie.place(),
@@ -267,7 +297,7 @@ final class HaproxyImporter {
             }
         }
 
-        private static void addNode(Pool pool, HaproxyServer server) {
+        private static void addNode(Pool pool, HaproxyServer server, boolean http) {
             if (pool.isRefused()) {
                 return;
             }
@@ -275,12 +305,19 @@ final class HaproxyImporter {
             long weight = weight(pool, server);
             Node node = server.place()
                     .check(() -> Node.of(server.name())
-                            .withAddress(server.address().text())
+                            .withAddress(address(server, http))
                             .withWeight(weight));
             if (options.id != null) {
                 node = node.withAttribute("serverId", Long.toString(options.id.integer("id", 1, Integer.MAX_VALUE)));
             }
             pool.node(server.place(), keyed(pool, server, node));
+        }
+
+        /** The address as a router reads it. A backend in mode http has no Redis servers. */
+        private static String address(HaproxyServer server, boolean http) {
+            String address = HostAndPort.bracketed(
+                    FAMILY.matcher(server.address().text()).replaceFirst(""));
+            return server.options().tls && !http ? "rediss://" + address : address;
         }
 
         /** The node with what its points are made from. */

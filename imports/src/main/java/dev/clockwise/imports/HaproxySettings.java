@@ -46,6 +46,9 @@ final class HaproxySettings {
     @Nullable
     Word cookie;
 
+    /** Whether the mode is http. */
+    boolean http;
+
     /** What holds for servers that do not say otherwise. */
     ServerOptions server = new ServerOptions();
 
@@ -63,6 +66,7 @@ final class HaproxySettings {
         hashType = other.hashType;
         balanceFactor = other.balanceFactor;
         cookie = other.cookie;
+        http = other.http;
         server = new ServerOptions(other.server);
         leftOut.addAll(other.leftOut);
         lines.addAll(other.lines);
@@ -91,6 +95,7 @@ final class HaproxySettings {
         boolean backup;
         boolean disabled;
         boolean cookie;
+        boolean tls;
 
         @Nullable
         Word id;
@@ -111,6 +116,7 @@ final class HaproxySettings {
             backup = other.backup;
             disabled = other.disabled;
             cookie = other.cookie;
+            tls = other.tls;
             hashKey = other.hashKey;
             agent = other.agent;
         }
@@ -136,9 +142,16 @@ final class HaproxySettings {
                     case "agent-check" -> agent = word;
                     default -> {
                         cookie |= word.is("cookie");
+                        tls = word.is("ssl") || (tls && !word.is("no-ssl"));
                         i += BEFORE_A_NAME.contains(word.text()) ? 1 : 0;
                         // The word is not shown: it may be the value of an option, and secret.
-                        section.leaveOut(pool -> pool.ignore(word.place(), "other options of servers"));
+                        section.leaveOut(pool -> {
+                            if (Word.isAscii(word.text())) {
+                                pool.ignore(word.place(), "other options of servers");
+                            } else {
+                                pool.unknown(word.place(), "an option with a character beyond ASCII");
+                            }
+                        });
                     }
                 }
             }

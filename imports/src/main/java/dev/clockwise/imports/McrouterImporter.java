@@ -5,6 +5,7 @@ import dev.clockwise.imports.McrouterRoutes.Use;
 import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.document.Value.Scalar;
 import dev.clockwise.topology.document.Value.Sequence;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ final class McrouterImporter {
 
     static List<Pool> read(Source source) {
         Mapping root = source.json().mapping("a configuration");
-        if (root.find("macros") != null || root.find("consts") != null) {
+        if (root.find("macros") != null || root.find("consts") != null || isMacro(root.find("pools"))) {
             throw root.place().error("macros are not expanded here: import what mcrouter makes of them");
         }
         McrouterRoutes routes = new McrouterRoutes();
@@ -73,6 +74,10 @@ final class McrouterImporter {
         }
         routes.inline().forEach((name, mapping) -> read.add(pool(name, mapping, routes)));
         return read;
+    }
+
+    private static boolean isMacro(@Nullable Value value) {
+        return value instanceof Scalar call && call.text().startsWith("@");
     }
 
     private static Pool pool(Word name, Mapping described, McrouterRoutes routes) {
@@ -121,6 +126,10 @@ final class McrouterImporter {
 
     private static void addServers(Pool pool, Mapping described, @Nullable Value weights, @Nullable Value tags) {
         Value servers = described.find("servers");
+        if (isMacro(servers)) {
+            pool.refuse(
+                    pool.place(), "its servers come from a macro, which is not expanded here: write them as a list");
+        }
         if (!(servers instanceof Sequence list) || list.items().isEmpty()) {
             pool.refuse(pool.place(), "it has no list of servers");
             return;

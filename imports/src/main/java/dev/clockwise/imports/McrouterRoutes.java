@@ -42,7 +42,18 @@ final class McrouterRoutes {
         }
 
         private boolean agrees(Use other) {
-            return text(function).equals(text(other.function)) && text(salt).equals(text(other.salt));
+            return text(function).equals(text(other.function))
+                    && text(salt).equals(text(other.salt))
+                    && texts(weights).equals(texts(other.weights))
+                    && texts(tags).equals(texts(other.tags));
+        }
+
+        private static List<String> texts(@Nullable Value value) {
+            return value instanceof Sequence list
+                    ? list.items().stream()
+                            .map(item -> item instanceof Scalar scalar ? scalar.text() : "")
+                            .toList()
+                    : List.of();
         }
 
         private static String text(@Nullable Word word) {
@@ -60,6 +71,9 @@ final class McrouterRoutes {
     /** Fields of routes to a pool that place no key. */
     private static final Set<String> HARMLESS = Set.of(
             "asynclog", "dynamicStats", "maxOutstanding", "priority", "rates", "shadowPolicy", "shadows", "slowWarmup");
+
+    /** Routes that change a key before a pool hashes it. */
+    private static final List<String> CHANGE_KEYS = List.of("ModifyKeyRoute", "KeySplitRoute", "ShardSplitRoute");
 
     private final Map<String, List<Use>> uses = new LinkedHashMap<>();
     private final Map<Word, Mapping> inline = new LinkedHashMap<>();
@@ -92,17 +106,25 @@ final class McrouterRoutes {
                     "routes around the pools were left out, which decide the pools that a request goes to: "
                             + Wording.list(List.copyOf(others), 8));
         }
+        CHANGE_KEYS.stream()
+                .filter(others::contains)
+                .forEach(route ->
+                        pool.warn(name.place(), route + " was left out: it may change the key that is hashed"));
         if (found.isEmpty()) {
             if (routed) {
                 pool.refuse(name.place(), "no PoolRoute or HashRoute uses it");
                 return null;
             }
-            pool.note(name.place(), "no route is here: the pool is taken to be used by PoolRoute");
+            pool.warn(
+                    name.place(),
+                    "no route is here to name the hash: the pool is taken to be used by a plain PoolRoute");
             return new Use(name.place(), null, List.of());
         }
         for (Use use : found) {
             if (!use.agrees(found.get(0))) {
-                pool.warn(use.place, "the pool is used with another hash or salt here, which was left out");
+                pool.warn(
+                        use.place,
+                        "the pool is used with another hash, salt, weights or tags here, which was left out");
             }
         }
         found.get(0).unread.forEach(mapping -> leaveOut(pool, mapping, READ, HARMLESS));

@@ -23,7 +23,7 @@ final class NginxImporter {
     private static final Pattern NUMERIC =
             Pattern.compile("(unix:.*|\\[.*]|[0-9.]+)(:\\d+)?", Pattern.CASE_INSENSITIVE);
 
-    /** Methods other than {@code hash}, and why they give no topology. */
+    /** Methods other than {@code hash}. */
     private static final List<String> METHODS =
             List.of("ip_hash", "least_conn", "least_time", "random", "fair", "consistent_hash");
 
@@ -95,6 +95,7 @@ final class NginxImporter {
         Pool pool = new Pool(name.text(), head.place());
         @Nullable Statement method = null;
         List<Statement> servers = new ArrayList<>();
+        List<Statement> unread = new ArrayList<>();
         for (Statement next = statements.next(); next.end() != End.CLOSES; next = statements.next()) {
             if (next.end() != End.SIMPLE) {
                 throw next.place()
@@ -114,7 +115,13 @@ final class NginxImporter {
                 servers.add(next);
             } else {
                 leaveOut(pool, next);
+                if (!HARMLESS.contains(next.name())) {
+                    unread.add(next);
+                }
             }
+        }
+        if (!unread.isEmpty() && (method == null || servers.isEmpty())) {
+            refuseIncomplete(pool, unread, servers.isEmpty() ? "servers" : "hash");
         }
         boolean consistent = chooseRule(pool, head, method, stream);
         servers.forEach(server -> addServer(pool, server, consistent));
@@ -124,6 +131,23 @@ final class NginxImporter {
                     servers.isEmpty() ? "it has no servers" : "it has no servers but backups, which nginx refuses");
         }
         return pool;
+    }
+
+    /** Refuses an upstream whose servers or hash may come from a statement that is not read. */
+    private static void refuseIncomplete(Pool pool, List<Statement> unread, String missing) {
+        Statement cause = unread.stream()
+                .filter(each -> each.name().equals("include") || each.name().equals("state"))
+                .findFirst()
+                .orElse(unread.get(0));
+        String reason = switch (cause.name()) {
+            case "include", "state" ->
+                "the file that " + cause.name() + " names is not read: put its lines in this place";
+            case "sticky" -> "sticky binds sessions, not keys";
+            default ->
+                Wording.brief(cause.name()) + " is not read: it may be of a third-party module that chooses the"
+                        + " servers; only server and hash of nginx itself are imported";
+        };
+        pool.refuse(cause.place(), "it has no " + missing + " here, and " + reason);
     }
 
     private static void leaveOut(Pool pool, Statement statement) {
@@ -151,6 +175,13 @@ final class NginxImporter {
     private static boolean chooseRule(Pool pool, Statement head, @Nullable Statement method, boolean stream) {
         if (method == null) {
             pool.refuse(head.place(), "without hash, nginx goes round the servers, so no key has one");
+            return false;
+        }
+        if (method.name().equals("consistent_hash")) {
+            pool.refuse(
+                    method.place(),
+                    "consistent_hash is of Tengine or a third-party module, and no dialect has its ring:"
+                            + " only hash … and hash … consistent are imported");
             return false;
         }
         if (!method.name().equals("hash")) {
@@ -206,7 +237,8 @@ final class NginxImporter {
                     pool.warn(
                             word.place(),
                             "drain was left out: nginx gives " + Wording.quoted(server.text()) + " no more keys");
-                case "max_conns", "max_fails", "fail_timeout", "resolve", "service", "route", "slow_start", "sid" ->
+                case "resolve", "service" -> {}
+                case "max_conns", "max_fails", "fail_timeout", "route", "slow_start", "sid" ->
                     pool.ignore(word.place(), key);
                 default ->
                     pool.unknown(word.place(), Wording.brief(key) + " of server " + Wording.quoted(server.text()));
@@ -219,18 +251,34 @@ final class NginxImporter {
                             + " was left out: nginx gives it no key by its hash");
             return;
         }
-        if (!consistent && !NUMERIC.matcher(server.text()).matches()) {
-            pool.note(
-                    server.place(),
-                    "if " + Wording.quoted(server.text())
-                            + " has several addresses, nginx counts it once for each; it is taken"
-                            + " here to have one");
-        }
+        tellOfDns(pool, server, given.keySet(), consistent);
         if (pool.isRefused()) {
             return;
         }
         long weighs = weight;
         Node node = server.place().check(() -> Node.of(server.text()).withWeight(weighs));
         pool.node(server.place(), down ? node.withWeight(0).withAttribute("down", Long.toString(weighs)) : node);
+    }
+
+    /** Tells where DNS, and not the file, decides which servers there are. */
+    private static void tellOfDns(Pool pool, Word server, Set<String> options, boolean consistent) {
+        String name = Wording.quoted(server.text());
+        if (options.contains("service")) {
+            pool.refuse(
+                    server.place(),
+                    "with service, its servers come from the SRV records of " + name
+                            + " and are not in this file: write a server line for each record");
+        } else if (!consistent && !NUMERIC.matcher(server.text()).matches()) {
+            pool.warn(
+                    server.place(),
+                    "if " + name
+                            + " has several addresses, nginx counts it once for each; it is taken here to have one");
+        } else if (options.contains("resolve")
+                && !NUMERIC.matcher(server.text()).matches()) {
+            pool.warn(
+                    server.place(),
+                    "with resolve, " + name
+                            + " stands for all its addresses in DNS: it is one node here, and nginx goes round them");
+        }
     }
 }

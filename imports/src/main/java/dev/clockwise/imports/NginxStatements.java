@@ -196,8 +196,7 @@ final class NginxStatements {
 
     private char advance() {
         char c = text.charAt(index++);
-        boolean carriageReturn = c == '\r' && !text.startsWith("\n", index);
-        if (c == '\n' || carriageReturn) {
+        if (c == '\n') {
             line++;
             column = 1;
         } else if (!Character.isLowSurrogate(c)) {

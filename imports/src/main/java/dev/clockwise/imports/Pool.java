@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +37,14 @@ public final class Pool {
 
     private record Parameter(Place place, String value) {}
 
-    private final String name;
     private final Place place;
     private final List<Remark> remarks = new ArrayList<>();
     private final Map<String, SortedSet<Integer>> ignored = new TreeMap<>();
     private final Map<String, Parameter> parameters = new LinkedHashMap<>();
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Map<String, Place> places = new HashMap<>();
+    private final SortedSet<Integer> skipped = new TreeSet<>();
+    private String name;
     private String dialect = "";
     private @Nullable DocumentException refusal;
     private @Nullable Topology built;
@@ -59,6 +61,11 @@ public final class Pool {
     /** Places by that dialect. */
     void dialect(String name) {
         dialect = name;
+    }
+
+    /** Sets it apart from a pool of the same name in another configuration of the file. */
+    void rename(String distinct) {
+        name = distinct;
     }
 
     /** Where it begins. */
@@ -87,6 +94,11 @@ public final class Pool {
             refuse(at, "its servers must be distinct (" + Wording.quoted(node.id()) + " was given twice)");
         }
         places.putIfAbsent(node.id(), at);
+    }
+
+    /** Visits each server with its place. */
+    void forEachNode(BiConsumer<Node, Place> visitor) {
+        nodes.values().forEach(node -> visitor.accept(node, places.getOrDefault(node.id(), place)));
     }
 
     /** Makes the address of each node from its host and port. An address never decides an owner. */
@@ -119,13 +131,22 @@ public final class Pool {
         remarks.add(new Remark(at.line(), false, text));
     }
 
+    /** Lists a line in the note about lines around the configuration. */
+    void skip(int line) {
+        skipped.add(line);
+    }
+
     /** Lists a setting in the note about ignored settings. */
     void ignore(Word setting) {
         ignore(setting.place(), setting.text());
     }
 
-    /** Lists a setting in the note about ignored settings. */
+    /** The same. No system has a setting beyond ASCII, so such a name may hide one that moves keys. */
     void ignore(Place at, String setting) {
+        if (!Word.isAscii(setting)) {
+            warn(at, Wording.quoted(setting) + " was left out: it has a character beyond ASCII, so type it again");
+            return;
+        }
         ignored.computeIfAbsent(Wording.brief(setting), unused -> new TreeSet<>())
                 .add(at.line());
     }
@@ -183,6 +204,10 @@ public final class Pool {
             Topology unused = topology(); // Placing the servers can add warnings.
         }
         List<Remark> sorted = new ArrayList<>(new LinkedHashSet<>(remarks));
+        if (!skipped.isEmpty()) {
+            sorted.add(
+                    new Remark(skipped.first(), false, "skipped, as no part of the configuration: " + lines(skipped)));
+        }
         sorted.sort(Comparator.comparingInt(Remark::line));
         if (!ignored.isEmpty()) {
             String settings = ignored.entrySet().stream()

@@ -1,23 +1,59 @@
 package dev.clockwise.imports;
 
+import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.ForeignDocument;
 import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.text.SavedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The text of a configuration, its lines without their ends, and what messages call it. */
-record Source(String name, String text, List<String> lines) {
+/**
+ * The text of a configuration, its lines without their ends, and what messages call it.
+ *
+ * @param hadNoBreakSpaces whether some of its spaces were saved as no-break spaces
+ */
+record Source(String name, String text, List<String> lines, boolean hadNoBreakSpaces) {
+
+    private static final int MAX_LINES = 1_000_000;
 
     private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern VERSION = Pattern.compile("[\\s{]*+\"?clockwise\"?\\s*:\\s*\"?[0-9].*");
 
     static Source of(String name, byte[] bytes) {
-        String text = ForeignDocument.text(bytes, name);
-        return new Source(name, text, text.lines().toList());
+        String saved = ForeignDocument.text(bytes, name);
+        String text = SavedText.withPlainSpaces(saved);
+        return of(name, text, !text.equals(saved));
+    }
+
+    private static Source of(String name, String text, boolean hadNoBreakSpaces) {
+        long lines = text.chars().filter(c -> c == '\n').count();
+        if (lines > MAX_LINES) {
+            throw new DocumentException(
+                    name,
+                    "a configuration must have at most " + MAX_LINES + " lines (had " + lines
+                            + "): import only the part with the pool");
+        }
+        return new Source(name, text, text.lines().toList(), hadNoBreakSpaces);
+    }
+
+    /** A text that was taken out of this one. */
+    Source part(String partName, String partText) {
+        return of(partName, partText, hadNoBreakSpaces);
+    }
+
+    /** A part of this text that begins in the given line, so that its places are those of this text. */
+    Source partFrom(int line, List<String> partLines) {
+        return part(name, "\n".repeat(line - 1) + String.join("\n", partLines) + "\n");
+    }
+
+    /** Whether it begins as JSON does. */
+    boolean isJson() {
+        String start = text.stripLeading();
+        return start.startsWith("{") || start.startsWith("[");
     }
 
     Value yaml() {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** The YAML of twemproxy (nutcracker): pools by name. */
 final class TwemproxyImporter {
 
-    private static final Pattern TYPICAL = Pattern.compile("[ \\t]+\"?servers\"?:[ \\t]*(#.*)?");
+    private static final Pattern TYPICAL =
+            Pattern.compile("[ \\t]++(\"?servers\"?:[ \\t]*+([&*]\\S++[ \\t]*+)?(#.*)?|servers: +\\[.*)");
     private static final List<String> DISTRIBUTIONS = List.of("ketama", "modula", "random");
 
     private static final String PASSWORD = "redis_auth was left out, because it is secret: for clockwise up, give each"
@@ -41,8 +42,43 @@ final class TwemproxyImporter {
     }
 
     static List<Pool> read(Source source) {
+        Mapping root = source.yaml().mapping("a configuration");
+        if (root.find("pools") instanceof Mapping forked && holdsPools(forked)) {
+            List<Pool> pools = pools(forked);
+            pools.forEach(pool -> pool.warn(
+                    pool.place(),
+                    "pools below the field pools are the form of a fork, such as bitleak/twemproxy: its keys are taken"
+                            + " to be placed as twemproxy places them"));
+            return pools;
+        }
+        if (!holdsPools(root)) {
+            refuseDeeperPools("", root);
+        }
+        return pools(root);
+    }
+
+    private static boolean holdsPools(Mapping mapping) {
+        return mapping.fields().values().stream()
+                .anyMatch(field -> field.value() instanceof Mapping pool && pool.find("servers") != null);
+    }
+
+    private static void refuseDeeperPools(String path, Mapping mapping) {
+        mapping.fields().forEach((name, field) -> {
+            if (field.value() instanceof Mapping inner) {
+                if (holdsPools(inner)) {
+                    throw field.name()
+                            .error("twemproxy has its pools at the top (the servers here are below "
+                                    + Wording.quoted(path + name)
+                                    + "): if this is for twemproxy, import only that part");
+                }
+                refuseDeeperPools(path + name + ".", inner);
+            }
+        });
+    }
+
+    private static List<Pool> pools(Mapping byName) {
         List<Pool> pools = new ArrayList<>();
-        source.yaml().mapping("a configuration").fields().forEach((name, field) -> {
+        byName.fields().forEach((name, field) -> {
             Mapping settings = field.value().mapping("pool " + Wording.quoted(name));
             pools.add(pool(new Word(name, field.name()), settings));
         });
@@ -51,6 +87,12 @@ final class TwemproxyImporter {
 
     private static Pool pool(Word name, Mapping settings) {
         Pool pool = new Pool(name.text(), name.place());
+        if (settings.find("dyn_listen") != null) {
+            pool.refuse(
+                    name.place(),
+                    "this is Dynomite, a fork of twemproxy that places keys by tokens: no dialect does that");
+            return pool;
+        }
         pool.dialect("twemproxy-ketama");
         readProtocol(pool, settings);
         settings.fields().forEach((key, setting) -> {
@@ -160,7 +202,9 @@ final class TwemproxyImporter {
 
     private static Node node(@Nullable Word name, String address, boolean path) {
         if (name != null) {
-            return Node.of(name.text()).withAddress(address).withAttribute("name", name.text());
+            return Node.of(name.text())
+                    .withAddress(HostAndPort.bracketed(address))
+                    .withAttribute("name", name.text());
         }
         int colon = address.lastIndexOf(':');
         if (path || address.indexOf(':') == colon) {
@@ -168,6 +212,8 @@ final class TwemproxyImporter {
         }
         // An IPv6 address, of which twemproxy leaves out memcached's port all the same.
         boolean memcached = address.substring(colon + 1).equals("11211");
-        return Node.of(address).withAttribute("name", memcached ? address.substring(0, colon) : address);
+        return Node.of(address)
+                .withAddress(address.startsWith("[") ? null : HostAndPort.bracketed(address))
+                .withAttribute("name", memcached ? address.substring(0, colon) : address);
     }
 }

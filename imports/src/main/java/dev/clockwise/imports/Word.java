@@ -25,6 +25,10 @@ record Word(String text, Place place) {
         throw value.isNot(what, "a single value", "");
     }
 
+    static boolean isAscii(String text) {
+        return text.chars().allMatch(c -> c < 0x80);
+    }
+
     boolean is(String other) {
         return text.equals(other);
     }

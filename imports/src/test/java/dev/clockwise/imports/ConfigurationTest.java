@@ -44,6 +44,8 @@ class ConfigurationTest {
         assertThatThrownBy(() -> Configuration.read(file).pool("x"))
                 .hasMessage(file + ": has no pool \"x\": it has sessions, pages");
         assertThatThrownBy(() -> Configuration.read(Path.of("../examples/sessions.yaml")))
+                .hasMessageContaining("is a topology document already");
+        assertThatThrownBy(() -> Configuration.read(Path.of("pom.xml")))
                 .hasMessageContaining("looks like none of the formats redis-nodes, ");
     }
 

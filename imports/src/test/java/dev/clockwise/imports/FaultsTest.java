@@ -65,8 +65,6 @@ class FaultsTest {
         assertThatThrownBy(() -> Samples.ofText("\u007fELF\u0002"))
                 .hasMessage(
                         "t:1:1: a document must be plain text (was U+007F): remove it, or write it as \\u007f in double quotes");
-        assertThatThrownBy(() -> Source.of("t", new byte[] {'x', '\r', '\n', (byte) 0xff}))
-                .hasMessageStartingWith("t:2:1: a document must be in UTF-8 (byte 0xff at offset 3 is not)");
     }
 
     @Test
@@ -83,6 +81,13 @@ class FaultsTest {
         for (Format importer : Format.values()) {
             boolean unused = importer.recognizes(source);
             readOrRefuse(importer, source);
+        }
+        for (String head : List.of("", "apiVersion: v1\nkind: ConfigMap\ndata:\n", "a: |\n")) {
+            try {
+                var unused = ConfigurationReader.read(Samples.ofText(head + source.text()), null);
+            } catch (DocumentException e) {
+                assertThat(e.getMessage()).startsWith("t").matches("\\P{Cntrl}*");
+            }
         }
     }
 
@@ -114,6 +119,10 @@ class FaultsTest {
                 "  servers:\n",
                 "Datacenter: a\n",
                 "==\n",
+                "1) ",
+                "a@b ",
+                "---\n",
+                "{\"",
                 "{\"pools\":",
                 "&a [*a,",
                 "'\n",

@@ -40,7 +40,7 @@ class ImportFuzzTest {
         try {
             Source source = Source.of("t", bytes);
             boolean unused = Arrays.stream(Format.values()).anyMatch(each -> each.recognizes(source));
-            for (Pool pool : importer.read(source)) {
+            for (Pool pool : Configuration.parse(bytes, "t", importer).pools()) {
                 pool.remarks().forEach(remark -> assertThat(remark.toString()).matches("\\P{Cntrl}*"));
                 if (pool.refusal().isEmpty()) {
                     assertThat(pool.topology().nodes()).isNotEmpty();

@@ -40,6 +40,26 @@ final class Samples {
                 .orElseThrow();
     }
 
+    /** The configuration in a file named t, read as a user's file is. */
+    static Configuration read(byte[] content) {
+        return Configuration.parse(content, "t").orElseThrow();
+    }
+
+    static Configuration read(String text) {
+        return read(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Pool pool(String text) {
+        return read(text).pools().get(0);
+    }
+
+    static List<String> warnings(Pool pool) {
+        return pool.remarks().stream()
+                .filter(Remark::isWarning)
+                .map(Remark::text)
+                .toList();
+    }
+
     static byte[] bytes(String name) {
         try (InputStream in = Samples.class.getResourceAsStream("/imports/" + name)) {
             if (in == null) {

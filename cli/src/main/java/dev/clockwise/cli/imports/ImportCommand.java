@@ -127,14 +127,14 @@ public final class ImportCommand implements Callable<Integer> {
     private Configuration parse(byte[] content) {
         String name = file.toString().equals("-") ? "standard input" : file.toString();
         String given = format;
-        Format found = given == null
-                ? Format.guess(content, name)
-                        .orElseThrow(() -> new DocumentException(
-                                name,
-                                "looks like no configuration that is known: name its form with --format, one of "
-                                        + Format.names()))
-                : Format.named(given).orElseThrow(() -> unknownFormat(given));
-        return Configuration.parse(content, name, found);
+        if (given != null) {
+            return Configuration.parse(content, name, Format.named(given).orElseThrow(() -> unknownFormat(given)));
+        }
+        return Configuration.parse(content, name)
+                .orElseThrow(() -> new DocumentException(
+                        name,
+                        "looks like no configuration that is known: name its form with --format, one of "
+                                + Format.names()));
     }
 
     private static Fault unknownFormat(String given) {

@@ -1,8 +1,11 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.topology.text.SavedText;
+import java.io.IOException;
+
 /**
  * Reads the YAML or JSON of another system as a {@link Value}. It allows more than our own documents do. YAML may have
- * anchors, aliases, tags and values of several lines. JSON may have comments and trailing commas. Safe for any thread.
+ * anchors, aliases, merge keys, tags and values of several lines. JSON may have comments and trailing commas. Safe for any thread.
  */
 public final class ForeignDocument {
 
@@ -11,15 +14,33 @@ public final class ForeignDocument {
     private ForeignDocument() {}
 
     /**
-     * Decodes UTF-8 and drops a byte order mark.
+     * The text of a file in any form that {@link SavedText} reads. A byte that is not UTF-8 may stand in a comment, so it
+     * becomes U+FFFD. Only 0xa0 becomes a no-break space, which it is in Latin-1.
      *
      * @param name what messages call the document
-     * @throws DocumentException at the first byte that is not plain text
+     * @throws DocumentException if the file is damaged or too large, or at the first control character
      */
     public static String text(byte[] bytes, String name) {
-        String text = DocumentText.withoutMark(DocumentText.decode(bytes, name));
+        String text;
+        try {
+            text = SavedText.decode(bytes, TopologyDocument.MAX_BYTES);
+        } catch (IOException e) {
+            throw new DocumentException(name, "cannot be read: " + e.getMessage(), e);
+        }
+        if (SavedText.strayByte(text).isPresent()) {
+            StringBuilder replaced = new StringBuilder(text.length());
+            text.codePoints().map(ForeignDocument::withoutStrayByte).forEach(replaced::appendCodePoint);
+            text = replaced.toString();
+        }
         DocumentText.requireText(text, name);
         return text;
+    }
+
+    private static int withoutStrayByte(int codePoint) {
+        if (!SavedText.isStrayByte(codePoint)) {
+            return codePoint;
+        }
+        return (codePoint & 0xff) == 0xa0 ? 0xa0 : 0xfffd;
     }
 
     /**
@@ -29,7 +50,7 @@ public final class ForeignDocument {
      * @throws DocumentException if the text is malformed, empty, too large or more than one document
      */
     public static Value parse(String text, String name, DocumentFormat format) {
-        ValueReader values = new ValueReader(Tokens.of(text, name, DocumentKind.FOREIGN, format), MAX_DEPTH);
+        ValueReader values = new ValueReader(Tokens.of(text, name, DocumentKind.FOREIGN, format), MAX_DEPTH, true);
         Token first = values.next();
         if (first.kind() == Token.Kind.END) {
             throw new Place(name, 1, 1).error("a document must not be empty: name another file");

@@ -25,6 +25,7 @@ final class ValueReader {
 
     private final Tokens tokens;
     private final int maxDepth;
+    private final boolean merges;
     private int values;
 
     ValueReader(Tokens tokens) {
@@ -33,8 +34,14 @@ final class ValueReader {
 
     /** One that reads parts of at most so many collections within each other. */
     ValueReader(Tokens tokens, int maxDepth) {
+        this(tokens, maxDepth, false);
+    }
+
+    /** The same; it reads the merge keys of YAML if {@code merges}. */
+    ValueReader(Tokens tokens, int maxDepth, boolean merges) {
         this.tokens = tokens;
         this.maxDepth = maxDepth;
+        this.merges = merges;
     }
 
     /** The next token, unread. */
@@ -75,7 +82,7 @@ final class ValueReader {
         if (name.kind() != Token.Kind.SCALAR) {
             throw name.place().error("the name of a field must be text (was " + name.kind() + "): write name: value");
         }
-        if (name.text().equals("<<")) {
+        if (!merges && name.text().equals("<<")) {
             throw name.place().error("merge keys are not allowed (was <<): write the fields out");
         }
         Place first = seen.putIfAbsent(name.text(), name.place());
@@ -115,8 +122,20 @@ final class ValueReader {
         Map<String, Place> seen = new LinkedHashMap<>();
         Map<String, Field> fields = new LinkedHashMap<>();
         for (Token name = nextName(seen); name != null; name = nextName(seen)) {
-            fields.put(name.text(), new Field(name.place(), read(tokens.next(), depth)));
+            Value value = read(tokens.next(), depth);
+            if (name.text().equals("<<") && !name.quoted()) {
+                merge(value, fields);
+            } else {
+                fields.put(name.text(), new Field(name.place(), value));
+            }
         }
         return new Mapping(fields, place);
+    }
+
+    /** A mapping's own fields win over merged ones, and an earlier mapping of a list over a later one. */
+    private static void merge(Value merged, Map<String, Field> fields) {
+        for (Value each : merged instanceof Sequence list ? list.items() : List.of(merged)) {
+            each.mapping("the value of <<").fields().forEach(fields::putIfAbsent);
+        }
     }
 }

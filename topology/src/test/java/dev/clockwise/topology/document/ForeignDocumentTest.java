@@ -19,6 +19,18 @@ class ForeignDocumentTest {
     }
 
     @Test
+    void ownFieldsWinOverMergedOnesAndEarlierOverLater() {
+        Value.Mapping merged = items(
+                        "[&a {x: a, y: a}, &b {y: b, z: b, w: b}, {x: own, <<: [*a, *b], w: own}]", DocumentFormat.YAML)
+                .get(2)
+                .mapping("it");
+        assertThat(List.of("x", "y", "z", "w"))
+                .map(name -> merged.require("it", name).shown())
+                .containsExactly("own", "a", "b", "own");
+        assertThatThrownBy(() -> items("[{<<: x}]", DocumentFormat.YAML)).hasMessageContaining("<< must be a mapping");
+    }
+
+    @Test
     void yamlMayHaveTagsAndValuesOfSeveralLines() {
         assertThat(items("- !ignore a\n- |\n  b\n  c\n", DocumentFormat.YAML))
                 .extracting(value -> value.text("it"))

@@ -1,0 +1,54 @@
+package dev.clockwise.imports;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * A text as copied from a terminal, with its prompts and the messages of tools blanked out. Other lines keep their
+ * numbers.
+ *
+ * @param skipped the numbers of the lines that were blanked out
+ */
+record Transcript(Source source, List<Integer> skipped) {
+
+    /** How many characters of a line can belong to a prompt. */
+    private static final int MAX_PROMPT = 200;
+
+    private static final String PROMPT = String.join(
+            "|",
+            "[$%❯➜]", // a bare shell
+            "(?:[\\w.-]+|I have no name!)@[\\w.-]+[^;{}]*?[$#%>]", // user@host:~$
+            "\\[[\\w.-]+@[^]]+] ?[$#%]", // [user@host dir]#
+            "(?:[\\w.-]+:)?[~/][\\w/.-]* ?[$#]", // /data #
+            "(?:ba|z)?sh-[\\d.]+[$#]",
+            "(?:\\S+:\\d+(?:\\[\\d+])?|redis|valkey|not connected)>"); // redis-cli
+
+    private static final String MESSAGE = String.join(
+            "|",
+            "PS [^>]+>|[A-Z]:\\\\[^>]*>", // prompts of Windows, which need no space after them
+            "```",
+            "(?i:warning|note|notice): +[^\\s{\\[&*#|>!]",
+            "(?:WARN|INFO|DEBUG) +[\\[\\d]", // nodetool
+            "[IW]\\d{4} \\d\\d:\\d\\d:\\d\\d", // kubectl
+            "nginx: (?:the configuration file|configuration file|\\[warn])",
+            "Default(?:ed|ing) container |Unable to use a TTY|Picked up _?J\\w+_OPTIONS",
+            "\\[sudo] password|Connection to \\S+ closed");
+
+    private static final Pattern START = Pattern.compile("(?:\\([\\w.-]+\\) )?(?:" + PROMPT + ")(?: |$)|" + MESSAGE);
+
+    static Transcript of(Source source) {
+        List<String> lines = new ArrayList<>(source.lines());
+        List<Integer> skipped = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            if (START.matcher(line)
+                    .region(0, Math.min(MAX_PROMPT, line.length()))
+                    .lookingAt()) {
+                lines.set(i, "");
+                skipped.add(i + 1);
+            }
+        }
+        return new Transcript(skipped.isEmpty() ? source : source.partFrom(1, lines), skipped);
+    }
+}

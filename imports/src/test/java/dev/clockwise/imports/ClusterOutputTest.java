@@ -1,0 +1,126 @@
+package dev.clockwise.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What Redis Cluster and Cassandra print: addresses, racks, and lines around the output. */
+class ClusterOutputTest {
+
+    private static final String ID = "0123456789".repeat(4);
+
+    private static final String RING = """
+            Datacenter: north
+            Address    Rack Status State  Load  Owns Token
+                                                     8000000000000000000
+            192.0.2.1  left  Up    Normal 2 GiB ?    -7000000000000000000
+            192.0.2.2  left  Up    Normal 2 GiB ?    -3000000000000000000
+            192.0.2.3  left  Up    Normal 2 GiB ?    500
+            192.0.2.4  right Up    Normal 2 GiB ?    4000000000000000000
+            192.0.2.5  right Up    Normal 2 GiB ?    8000000000000000000
+            """;
+
+    private static String master(String address) {
+        return ID + " " + address + " myself,master - 0 0 7 connected 0-16383\n";
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            192.0.2.1:7000@17000,cache.test              | 192.0.2.1:7000
+            192.0.2.1:0@17000,,tls-port=7443,shard-id=1f | rediss://192.0.2.1:7443
+            192.0.2.1:7000@17000,,tls-port=7443          | 192.0.2.1:7000
+            192.0.2.1:7000@17000,,tls-port=0             | 192.0.2.1:7000
+            192.0.2.1:7443@17000,,tcp-port=0             | rediss://192.0.2.1:7443
+            192.0.2.1:7443@17000,,tcp-port=7000          | 192.0.2.1:7000
+            2001:db8::5:7000@17000                       | [2001:db8::5]:7000
+            ::1:7000                                     | [::1]:7000
+            2001:db8::5:0@17000,,tls-port=7443           | rediss://[2001:db8::5]:7443
+            """)
+    void anAddressReachesTheServer(String printed, String address) {
+        Pool pool = Samples.pool(master(printed));
+        assertThat(pool.topology().nodes()).extracting(Node::address).containsExactly(address);
+        assertThat(Samples.warnings(pool)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1:0@17000, port", ":7000@17000, host"})
+    void anAddressThatReachesNothingIsAWarning(String printed, String missing) {
+        Pool pool = Samples.pool(master(printed));
+        assertThat(pool.topology().nodes().get(0).address()).isNull();
+        assertThat(Samples.warnings(pool)).singleElement().asString().startsWith("a master has no " + missing);
+    }
+
+    @Test
+    void otherLinesAroundTheNodesAreSkipped() {
+        Pool pool =
+                Samples.pool("# redis-cli cluster info\ncluster_state:ok\n" + master("192.0.2.1:7000") + "(0.52s)\n");
+        assertThat(pool.topology().nodes().get(0).points()).hasSize(16_384);
+        assertThat(pool.remarks())
+                .map(Remark::toString)
+                .containsExactly("note: skipped, as no part of the configuration: lines 1, 2, 4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"89abcdef 192.0.2.2:7000@17000 master - 0 0 8 connected", "nected 12 connected 5", "10923-16383"
+            })
+    void aDamagedLineOfANodeIsAnError(String line) {
+        assertThatThrownBy(() -> Samples.read("redis> cluster nodes\n" + master("192.0.2.1:7000") + line))
+                .hasMessageStartingWith("t:3:1: the id of a node must be");
+    }
+
+    /** The copies of NetworkTopologyStrategy: a rack is repeated only as often as there are more copies than racks. */
+    private static List<String> byRacks(List<Node> clockwise, int copies) {
+        Set<Boolean> racks = new HashSet<>();
+        List<String> chosen = new ArrayList<>();
+        int repeats = copies - 2;
+        for (Node node : clockwise) {
+            if (chosen.size() < copies && (racks.add(node.id().compareTo("192.0.2.4") < 0) || repeats-- > 0)) {
+                chosen.add(node.id());
+            }
+        }
+        return chosen;
+    }
+
+    @Test
+    void racksDecideTheCopies() {
+        Pool pool = Samples.pool(RING);
+        Placement racked = Placement.of(pool.topology());
+        Pool oneRack = Samples.pool(RING.replace("right", "left"));
+        Placement simple = Placement.of(oneRack.topology());
+        for (int i = 0; i < 300; i++) {
+            int copies = 1 + i % 3;
+            assertThat(racked.owners("row" + i, copies).stream().map(Node::id))
+                    .containsExactlyInAnyOrderElementsOf(
+                            byRacks(simple.owners("row" + i, 5).stream().toList(), copies));
+        }
+        assertThat(Samples.warnings(pool)).singleElement().asString().startsWith("the racks left, right became zones");
+        assertThat(Samples.warnings(oneRack)).isEmpty();
+    }
+
+    @Test
+    void aRingThatIsCutOrWrappedIsNotTakenAsWhole() {
+        assertThat(Samples.warnings(Samples.pool(RING.substring(0, RING.indexOf("192.0.2.4")))))
+                .singleElement()
+                .asString()
+                .contains("the output is cut short");
+        assertThatThrownBy(() -> Samples.read(RING.replace("-3000000000", "-3000000000\n")))
+                .hasMessageStartingWith("t:6:1: a row must");
+    }
+
+    @Test
+    void aNoteOfNodetoolHidesNoRows() {
+        String noted = "  Note: Non-system keyspaces differ\n" + RING.replace("192.0.2.4", "  Note: again\n192.0.2.4");
+        assertThat(Samples.pool(noted).topology()).isEqualTo(Samples.pool(RING).topology());
+    }
+}

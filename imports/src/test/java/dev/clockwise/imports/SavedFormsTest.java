@@ -1,0 +1,211 @@
+package dev.clockwise.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.testkit.SavedForm;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each importer reads a configuration the same, however it was saved, copied or wrapped. */
+class SavedFormsTest {
+
+    private static final String CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: edge\ndata:\n";
+
+    private static final String TWEMPROXY = "baskets:\n  redis: true\n  servers:\n    - 192.0.2.1:6379:1 one\n";
+
+    static List<String> all() {
+        return Samples.ALL;
+    }
+
+    /** The pools with their topologies and the number of their warnings. */
+    private static List<String> result(Configuration configuration) {
+        return configuration.pools().stream()
+                .map(pool -> pool.name() + " "
+                        + pool.refusal()
+                                .orElseGet(() -> pool.topology().documentFingerprint() + " "
+                                        + Samples.warnings(pool).size()))
+                .toList();
+    }
+
+    private static List<String> clean(String name) {
+        return result(Samples.read(Samples.bytes(name)));
+    }
+
+    private static String json(String text) {
+        return '"'
+                + text.replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n")
+                        .replace("\t", "\\t")
+                + '"';
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void encodingsAndLineEndsChangeNothing(String name) {
+        for (SavedForm form : SavedForm.values()) {
+            assertThat(result(Samples.read(form.of(Samples.text(name)))))
+                    .as("%s", form)
+                    .isEqualTo(clean(name));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void noBreakSpacesSeparateWords(String name) {
+        String text = Samples.text(name);
+        List<String> topologies = clean(name).stream()
+                .map(pool -> pool.replaceFirst(" \\d+$", ""))
+                .toList();
+        for (byte[] saved : List.of(
+                text.replace(' ', '\u00a0').getBytes(StandardCharsets.UTF_8),
+                text.replace(' ', '\u00a0').getBytes(StandardCharsets.ISO_8859_1))) {
+            assertThat(result(Samples.read(saved)))
+                    .map(pool -> pool.replaceFirst(" \\d+$", ""))
+                    .isEqualTo(topologies);
+        }
+    }
+
+    @Test
+    void aServerIndentedByNoBreakSpacesIsRead() {
+        Pool pool =
+                Samples.pool("backend web\n balance uri\n server x 192.0.2.1:80\n\u00a0\u00a0server y 192.0.2.2:80\n");
+        assertThat(pool.topology().nodes()).extracting(Node::id).containsExactly("x", "y");
+        assertThat(Samples.warnings(pool)).isEmpty();
+    }
+
+    @Test
+    void aNoBreakSpaceThatMayBelongToANameIsAWarning() {
+        Pool pool = Samples.pool("{\"pools\": {\"p\": {\"servers\": [\"a\u00a0b:1\"]}}, \"route\": \"PoolRoute|p\"}");
+        assertThat(Samples.warnings(pool))
+                .containsExactly("no-break spaces were read as spaces: check those in \"a b:1\"");
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void aStrayByteInACommentChangesNothing(String name) {
+        String text = (name.endsWith(".json") ? "//" : "#") + " größer\n" + Samples.text(name);
+        assertThat(result(Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))))
+                .isEqualTo(clean(name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "p:\n  servers:\n  - 192.0.2.1:1:1 café\n",
+                "upstream p { hash $uri consistent; server café:1; }",
+                "backend p\n balance uri\n server café 192.0.2.1:1",
+                "{\"pools\": {\"p\": {\"servers\": [\"café:1\"]}}}",
+                "name: p\nlb_policy: MAGLEV\nload_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /café}}}}]}]}",
+                "Datacenter: p\nAddress Rack Token\ncafé r Up Normal 1 KB ? -5"
+            })
+    void aStrayByteInANameIsRefused(String text) {
+        assertThatThrownBy(() -> Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))
+                        .pool("p")
+                        .topology())
+                .hasMessageEndingWith("has a byte that is not UTF-8: save the file in UTF-8");
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void promptsAndMessagesOfToolsAreSkipped(String name) {
+        for (String before : List.of(
+                "ana@bastion:~/conf$ cat it",
+                "[root@lb1 etc]# cat it",
+                "(venv) ana@laptop conf % cat it",
+                "$ kubectl exec pod -- cat it\nDefaulted container \"proxy\" out of: proxy, init",
+                "/data # cat it",
+                "bash-5.2# cat it",
+                "PS C:\\Users\\ana> type it",
+                "192.0.2.1:7000[2]> cluster nodes",
+                "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.",
+                "Note: Ownership information does not include topology",
+                "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok",
+                "```text")) {
+            String after = before.lines().findFirst().orElseThrow();
+            Configuration read = Samples.read(before + "\n" + Samples.text(name) + after + "\n");
+            assertThat(result(read)).as(before).isEqualTo(clean(name));
+            assertThat(read.pools().get(0).remarks())
+                    .anyMatch(remark -> remark.text().startsWith("skipped, as no part of the configuration: lines 1"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void aManifestIsUnwrapped(String name) {
+        String text = Samples.text(name);
+        String block = CONFIG_MAP + "  level: debug\n  main.conf: |\n" + text.indent(4);
+        String object =
+                "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"data\": {\"main.conf\": " + json(text) + "}}";
+        for (String wrapped : List.of(
+                block,
+                CONFIG_MAP + "  main.conf: " + json(text) + "\n",
+                object,
+                block.replace("ConfigMap", "Secret").replace("\ndata:", "\nstringData:"),
+                block.replace("  name: edge\n", "  annotations:\n    last-applied: |\n      " + object + "\n"),
+                "apiVersion: v1\nkind: List\nitems:\n-\n" + block.indent(2),
+                "NAME: edge\nMANIFEST:\n---\napiVersion: v1\nkind: Service\n---\n# Source: edge/map.yaml\n" + block
+                        + "\nNOTES:\n1. Get the URL: see: below\n",
+                "replicas: 2\nproxy:\n  config: |-\n" + text.indent(4))) {
+            assertThat(result(Samples.read(wrapped))).as(wrapped).isEqualTo(clean(name));
+            assertThat(Format.guess(wrapped.getBytes(StandardCharsets.UTF_8), "t"))
+                    .contains(Samples.format(Samples.source(name)));
+        }
+    }
+
+    @Test
+    void anErrorInAManifestHasItsPlace() {
+        String broken = "---\n" + TWEMPROXY.replace("6379", "port");
+        assertThatThrownBy(() -> Samples.read(CONFIG_MAP + "  a.yml: |\n" + broken.indent(4)))
+                .hasMessageStartingWith("t:11:21: port must be");
+        assertThatThrownBy(() -> Samples.read(CONFIG_MAP + "  a.yml: " + json(broken)))
+                .hasMessageStartingWith("t (entry edge/a.yml):5:17: port must be");
+    }
+
+    @Test
+    void allEntriesOfAManifestAreRead() {
+        String text = CONFIG_MAP + "  a.yml: |\n" + TWEMPROXY.indent(4) + "  b.yml: |\n" + TWEMPROXY.indent(4)
+                + "  c.conf: |\n    upstream web { hash $uri; server 192.0.2.9; }\n  d.conf: |\n    upstream cut {\n";
+        Configuration all = Samples.read(text);
+        assertThat(all.pools())
+                .extracting(Pool::name)
+                .containsExactly("edge/a.yml/baskets", "edge/b.yml/baskets", "web", "edge/d.conf");
+        assertThat(all.pool("edge/d.conf").refusal().orElseThrow()).contains("must end with }");
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        assertThat(Configuration.parse(bytes, "t", Format.TWEMPROXY).pools()).hasSize(2);
+        assertThatThrownBy(() -> Configuration.parse(bytes, "t", Format.ENVOY))
+                .hasMessageStartingWith("t: holds no configuration of envoy (it holds edge/a.yml, ");
+        assertThatThrownBy(() -> Samples.read(text + "---\n" + text)).hasMessageContaining("of one namespace");
+    }
+
+    @Test
+    void mergeKeysAreRead() {
+        Configuration read = Samples.read(
+                TWEMPROXY.replace("baskets:", "baskets: &base\n  hash: md5") + "copy:\n  <<: *base\n  hash: murmur\n");
+        assertThat(read.pool("copy").topology())
+                .isEqualTo(Samples.pool(TWEMPROXY + "  hash: murmur\n").topology());
+    }
+
+    @Test
+    void sizesAreRefusedBeforeTheyTakeMemory() {
+        String templates = IntStream.range(0, 1000)
+                .mapToObj(i -> " server-template t" + i + "- 100000 cache.test:80\n")
+                .collect(Collectors.joining());
+        assertThatThrownBy(() -> Samples.read("backend big\n balance uri\n" + templates))
+                .hasMessageStartingWith(
+                        "t:5:22: the templates of a file must make at most 200000 servers (were 300000");
+        assertThatThrownBy(() -> Samples.read("\n".repeat(1_000_001))).hasMessageContaining("at most 1000000 lines");
+        assertThatThrownBy(() -> Samples.read(SavedForm.gzip(new byte[65 << 20])))
+                .hasMessageContaining("at most 67108864 bytes");
+        assertThatThrownBy(() -> Samples.read((CONFIG_MAP + "  a: b\n---\n").repeat(1001)))
+                .hasMessageContaining("at most 1000 ConfigMaps");
+    }
+}

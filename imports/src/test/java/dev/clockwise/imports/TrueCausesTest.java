@@ -1,0 +1,107 @@
+package dev.clockwise.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.topology.document.DocumentException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What may change an owner is a warning, and a refusal says what the file is. In these tables, ~ ends a line. */
+class TrueCausesTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
+            upstream u { hash $uri consistent; server kv.test resolve; }          ¦ it is one node here, and nginx goes round
+            upstream u { hash $uri; server kv.test; }                             ¦ counts it once for each
+            upstream u { hash $uri consistent; server ${HOST}:80; }               ¦ if it is a placeholder
+            p:~  servers:~  - "{{host}}:6379:1"                                   ¦ if it is a placeholder
+            p:~  servers:~  - 192.0.2.1:6379:1 oneroot@lb:/etc#                   ¦ if it is a placeholder
+            global:~  worker_processes: 2~pools:~  p:~    servers:~    - kv:1:1   ¦ the form of a fork
+            backend b~ balance uri~ server a _kv._tcp.test resolvers dns          ¦ come from an SRV record
+            backend b~ balance uri~ server a 192.0.2.1:80 weight\u200b 9          ¦ a character beyond ASCII
+            name: c~lb_policy: MAGLEV~maglev_lb_config\u200b: {}~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ a character beyond ASCII
+            {"pools": {"p": {"servers": ["a:1"]}}}                                ¦ no route is here
+            {"pools": {"p": {"servers": ["a:1"]}}, "route": {"type": "ModifyKeyRoute", "target": "PoolRoute|p"}} ¦ may change the key
+            {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ another hash, salt, weights
+            """)
+    void isAWarning(String text, String warning) {
+        Pool pool = Samples.pool(text.replace('~', '\n'));
+        assertThat(pool.topology().nodes()).hasSize(1);
+        assertThat(Samples.warnings(pool)).singleElement().asString().contains(warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
+            upstream u { hash $uri consistent; server kv.test service=kv resolve; } ¦ come from the SRV records of "kv.test"
+            upstream u { hash $uri; include kv.conf; }               ¦ no servers here, and the file that include names
+            upstream u { include hash.conf; server 192.0.2.1; }      ¦ no hash here, and the file that include names
+            upstream u { hash $uri; jdomain kv.test; }               ¦ jdomain is not read: it may be of a third-party module
+            upstream u { server 0.0.0.1; balancer_by_lua_block { } } ¦ balancer_by_lua_block is not read
+            upstream u { sticky cookie s; server 192.0.2.1; }        ¦ sticky binds sessions
+            upstream u { consistent_hash $uri; server 192.0.2.1; }   ¦ is of Tengine or a third-party module
+            http {~  include conf.d/*.conf;~}                        ¦ import what nginx -T prints
+            Datacenter: a~Status=Up/Down~UN 192.0.2.1 1 GiB 16 ? r1  ¦ nodetool status, which has no tokens: import what nodetool ring
+            TokenRange:~  TokenRange(start_token:1, end_token:2)     ¦ nodetool describering
+            Gossip active          : true                            ¦ nodetool info
+            /192.0.2.1~  STATUS:18:NORMAL,-5                         ¦ nodetool without the ring
+            num_tokens: 16                                           ¦ is cassandra.yaml
+            cluster_state:ok                                         ¦ CLUSTER INFO, which lists no nodes: import what redis-cli cluster nodes
+            1) 1) (integer) 0~   3) "0123456789012345678901234567890123456789" ¦ CLUSTER SLOTS
+            slots~0~id~0123456789012345678901234567890123456789~replication-offset ¦ CLUSTER SHARDS
+            M: 0123456789012345678901234567890123456789 192.0.2.1:7000 ¦ redis-cli --cluster
+            redis_version:7.2.4                                      ¦ output of INFO
+            port 7000~cluster-enabled yes                            ¦ is redis.conf
+            redis> cluster nodes~(error) NOAUTH Authentication required. ¦ an error reply of Redis
+            ~# pxname,svname,qcur                                    ¦ show stat
+            1~# be_id be_name srv_id                                 ¦ show servers state
+            frontend web~ bind :80                                   ¦ HAProxy without servers
+            backend b~ balance uri~ server a 192.0.2.1:80~\u200bserver b 192.0.2.2:80 ¦ t:4:1: a keyword must be of ASCII
+            backend b~ balance uri~{% for h in hosts %}~ server a 192.0.2.1:80 ¦ t:3:1: this is a template
+            kv::192.0.2.1:80::health_flags::healthy                  ¦ /clusters of Envoy
+            dynamic_resources: { cds_config: { ads: {} } }           ¦ the clusters come from cds_config
+            cluster_name: kv~endpoints: [ { lb_endpoints: [] } ]     ¦ endpoints for EDS
+            clusters: [ { name: a, lb_policy: MAGLEV, hosts: [] } ]  ¦ version 2 of the API
+            clusters: [ { name: a, lb_policy: CLUSTER_PROVIDED, cluster_type: { name: envoy.clusters.redis } } ] ¦ it is a Redis Cluster
+            {"service":"nutcracker", "source":"lb"}                  ¦ statistics of twemproxy
+            p:~  dyn_listen: 0.0.0.0:8101~  servers:~  - kv:1:1      ¦ this is Dynomite
+            image: x~proxy:~  config:~    p:~      servers:~      - kv:1:1 ¦ below "proxy.config"
+            {"pools": "@import(pools.json)"}                         ¦ macros are not expanded
+            {"pools": {"p": {"servers": "@import(p.json)"}}}         ¦ come from a macro
+            apiVersion: v1~kind: Service                             ¦ has no ConfigMap with data
+            apiVersion: v1~kind: Secret~data: { a.yml: cDo= }        ¦ none of its entries has a known format (a.yml)
+            apiVersion: v1~kind: ConfigMap~metadata:~  name: {{ .Release.Name }} ¦ t:4:9: this is a template
+            Name: edge~Namespace: shop~Data~====~a.yml:~----~p:~  servers:~  - kv:1:1 ¦ kubectl describe
+            """)
+    void isRefusedWithItsCause(String text, String cause) {
+        assertThatThrownBy(() -> Samples.pool(text.replace('~', '\n')).topology())
+                .isInstanceOf(DocumentException.class)
+                .hasMessageContaining(cause);
+    }
+
+    @Test
+    void aNearMissIsNamedThoughTheFormatIsGiven() {
+        byte[] status = "Datacenter: a\nStatus=Up/Down\n".getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> Configuration.parse(status, "t", Format.CASSANDRA_RING))
+                .hasMessageContaining("nodetool status");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', textBlock = """
+            p:~  redis: true~  servers:~  - 2001:db8::7:6380:1       ¦ [2001:db8::7]:6380
+            p:~  redis: true~  servers:~  - 2001:db8::7:6380:1 seven ¦ [2001:db8::7]:6380
+            backend b~ balance uri~ server a ipv6@2001:db8::7:6380   ¦ [2001:db8::7]:6380
+            backend b~ balance uri~ server a [2001:db8::7]:6380      ¦ [2001:db8::7]:6380
+            backend b~ balance uri~ default-server ssl~ server a 192.0.2.1:6380 ¦ rediss://192.0.2.1:6380
+            backend b~ balance uri~ default-server ssl~ server a 192.0.2.1:6380 no-ssl ¦ 192.0.2.1:6380
+            defaults~ mode http~backend b~ balance uri~ server a 192.0.2.1:443 ssl ¦ 192.0.2.1:443
+            """)
+    void anAddressIsSpelledForARouter(String text, String address) {
+        assertThat(Samples.pool(text.replace('~', '\n')).topology().nodes())
+                .extracting(Node::address)
+                .containsExactly(address);
+    }
+}
