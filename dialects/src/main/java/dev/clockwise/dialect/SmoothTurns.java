@@ -4,7 +4,10 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.TableEntries;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The table of HAProxy's map-based hashing: as many entries as the weights sum to, divided by their greatest common
@@ -30,22 +33,56 @@ record SmoothTurns() implements TableEntries {
     public Node[] entries(Topology topology) {
         List<Node> listed = Listing.active(topology);
         long divisor = divisor(topology);
-        long[] weights =
-                listed.stream().mapToLong(node -> weight(node) / divisor).toArray();
+        Map<Long, Group> byWeight = new TreeMap<>();
+        for (int i = 0; i < listed.size(); i++) {
+            byWeight.computeIfAbsent(weight(listed.get(i)) / divisor, Group::new)
+                    .servers
+                    .add(i);
+        }
+        Group[] groups = byWeight.values().toArray(Group[]::new);
         Node[] entries = new Node[(int) size(topology)];
-        long[] scores = new long[weights.length];
         for (int entry = 0; entry < entries.length; entry++) {
-            int best = 0;
-            for (int i = 0; i < scores.length; i++) {
-                scores[i] += weights[i];
-                if (wholes(scores[i], entries.length) > wholes(scores[best], entries.length)) {
-                    best = i;
+            Group best = groups[0];
+            for (Group group : groups) {
+                group.score += group.weight;
+                long ahead = wholes(group.score, entries.length) - wholes(best.score, entries.length);
+                if (ahead > 0 || (ahead == 0 && group.next() < best.next())) {
+                    best = group;
                 }
             }
-            scores[best] -= entries.length;
-            entries[entry] = listed.get(best);
+            entries[entry] = listed.get(best.take(entries.length));
         }
         return entries;
+    }
+
+    /**
+     * Servers of one weight. They take their turns in list order, so only the next one competes for an entry. That makes
+     * a table O(entries × distinct weights).
+     */
+    private static final class Group {
+
+        final long weight;
+        final List<Integer> servers = new ArrayList<>();
+
+        /** The score of the servers that have not had their turn in this round. */
+        long score;
+
+        private int turn;
+
+        Group(long weight) {
+            this.weight = weight;
+        }
+
+        int next() {
+            return servers.get(turn);
+        }
+
+        int take(int size) {
+            int server = next();
+            turn = (turn + 1) % servers.size();
+            score -= turn == 0 ? size : 0;
+            return server;
+        }
     }
 
     /** How many turns are due, plus one: that a server is closer to its next turn than another does not count. */
