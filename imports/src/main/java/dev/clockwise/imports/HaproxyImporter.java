@@ -48,9 +48,6 @@ final class HaproxyImporter {
     private static final Pattern TEMPLATE = Pattern.compile("(?:(\\d{1,7})-)?(\\d{1,7})");
     private static final int MOST_OF_A_TEMPLATE = 100_000;
 
-    /** The most servers that all templates of a file make together. */
-    private static final int MAX_TEMPLATE_SERVERS = 200_000;
-
     private static final Pattern KEYWORD = Pattern.compile("[\\w.-]+");
     private static final Pattern FAMILY = Pattern.compile("^(?:ipv|tcp)[46]?@");
 
@@ -255,9 +252,9 @@ final class HaproxyImporter {
                 throw words.get(2).isNot("how many servers a template makes", "1 to " + MOST_OF_A_TEMPLATE);
             }
             templateServers += last - first + 1;
-            if (templateServers > MAX_TEMPLATE_SERVERS) {
+            if (templateServers > Source.MAX_SERVERS) {
                 throw words.get(2)
-                        .error("the templates of a file must make at most " + MAX_TEMPLATE_SERVERS + " servers (were "
+                        .error("the templates of a file must make at most " + Source.MAX_SERVERS + " servers (were "
                                 + templateServers
                                 + " with this one): lower their numbers, or import only the backend that you need");
             }

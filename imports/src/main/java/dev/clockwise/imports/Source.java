@@ -18,7 +18,14 @@ import java.util.regex.Pattern;
  */
 record Source(String name, String text, List<String> lines, boolean hadNoBreakSpaces) {
 
+    /** The most servers of a file, in lines or from templates. So many can be imported in a heap of 256 MiB. */
+    static final int MAX_SERVERS = 200_000;
+
     private static final int MAX_LINES = 1_000_000;
+
+    /** A line with a server of nginx, HAProxy, twemproxy or mcrouter. */
+    private static final Pattern SERVER =
+            Pattern.compile("(?m)^[ \\t]*+(?:server[ \\t]++[^{\\s]|(?:- ++|\")[^\\s:]++:\\d)");
 
     private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern VERSION = Pattern.compile("[\\s{]*+\"?clockwise\"?\\s*:\\s*\"?[0-9].*");
@@ -35,6 +42,13 @@ record Source(String name, String text, List<String> lines, boolean hadNoBreakSp
             throw new DocumentException(
                     name,
                     "a configuration must have at most " + MAX_LINES + " lines (had " + lines
+                            + "): import only the part with the pool");
+        }
+        long servers = lines > MAX_SERVERS ? SERVER.matcher(text).results().count() : 0;
+        if (servers > MAX_SERVERS) {
+            throw new DocumentException(
+                    name,
+                    "a configuration must have at most " + MAX_SERVERS + " servers (had " + servers
                             + "): import only the part with the pool");
         }
         return new Source(name, text, text.lines().toList(), hadNoBreakSpaces);

@@ -202,6 +202,10 @@ class SavedFormsTest {
         assertThatThrownBy(() -> Samples.read("backend big\n balance uri\n" + templates))
                 .hasMessageStartingWith(
                         "t:5:22: the templates of a file must make at most 200000 servers (were 300000");
+        for (String server : List.of("server kv:1;", " server a kv:1", "  - kv:1:1", "  \"kv:1\",")) {
+            assertThatThrownBy(() -> Samples.read((server + "\n").repeat(200_001)))
+                    .hasMessageContaining("at most 200000 servers (had 200001)");
+        }
         assertThatThrownBy(() -> Samples.read("\n".repeat(1_000_001))).hasMessageContaining("at most 1000000 lines");
         assertThatThrownBy(() -> Samples.read(SavedForm.gzip(new byte[65 << 20])))
                 .hasMessageContaining("at most 67108864 bytes");
