@@ -98,7 +98,15 @@ final class ConfigurationReader {
             List<Pool> pools = plain(entry.source(), given).orElseThrow();
             String origin = "read from the entry " + Wording.quoted(entry.name())
                     + (entry.inPlace() ? "" : "; line numbers count from the start of its text");
-            pools.forEach(pool -> pool.note(pool.place(), origin));
+            for (Pool pool : pools) {
+                pool.note(pool.place(), origin);
+                entry.related()
+                        .ifPresent(
+                                other -> pool.warn(
+                                        pool.place(),
+                                        "the entry " + Wording.quoted(other)
+                                                + " was left out: if it belongs to this configuration, join the two in one file"));
+            }
             return pools;
         } catch (DocumentException e) {
             if (alone) {

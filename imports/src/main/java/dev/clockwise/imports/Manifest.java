@@ -8,7 +8,10 @@ import dev.clockwise.topology.document.Value.Scalar;
 import dev.clockwise.topology.document.Value.Sequence;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -21,8 +24,14 @@ final class Manifest {
      *
      * @param name the object and the key that hold it
      * @param inPlace whether its lines have the numbers that they have in the file
+     * @param related another entry with settings that may decide the owners of this one
      */
-    record Entry(String name, Place place, Source source, boolean inPlace) {}
+    record Entry(String name, Place place, Source source, boolean inPlace, Optional<String> related) {}
+
+    /** Settings that decide owners, and that may stand in another file than the servers. */
+    private static final Map<Format, Pattern> SHARED = Map.of(
+            Format.HAPROXY, Pattern.compile("(?m)^[ \\t]*+defaults\\b"),
+            Format.ENVOY, Pattern.compile("redis_proxy"));
 
     private static final int MAX_PARTS = 1_000;
 
@@ -38,6 +47,7 @@ final class Manifest {
     private final Source source;
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> others = new ArrayList<>();
+    private final Map<Format, String> holdersOfShared = new HashMap<>();
 
     private Manifest(Source source) {
         this.source = source;
@@ -78,7 +88,7 @@ final class Manifest {
                                     : "none of its entries has a known format (" + Wording.list(others, 8)
                                             + "): import the one with the servers; decode the data of a Secret from base64 first"));
         }
-        return entries;
+        return entries.stream().map(this::withRelated).toList();
     }
 
     private void readObject(Value value) {
@@ -104,7 +114,7 @@ final class Manifest {
         if (root instanceof Mapping values) {
             readTexts("", values, true);
         }
-        return entries;
+        return entries.stream().map(this::withRelated).toList();
     }
 
     private void readTexts(String prefix, Mapping mapping, boolean onlyBlocks) {
@@ -119,13 +129,26 @@ final class Manifest {
 
     private void readText(String name, Place place, Scalar text) {
         Source alone = source.part(source.name() + " (entry " + Wording.brief(name) + ")", text.text());
+        SHARED.forEach((format, setting) -> {
+            if (setting.matcher(alone.text()).find()) {
+                holdersOfShared.putIfAbsent(format, name);
+            }
+        });
         if (Format.of(alone).isEmpty()) {
             others.add(Wording.brief(name));
             return;
         }
         requireFew(entries.size() + 1, "configurations");
         boolean block = isBlock(text);
-        entries.add(new Entry(name, place, block ? inPlace(text, alone.lines()) : alone, block));
+        entries.add(new Entry(name, place, block ? inPlace(text, alone.lines()) : alone, block, Optional.empty()));
+    }
+
+    private Entry withRelated(Entry entry) {
+        Optional<Format> format = Format.of(entry.source);
+        Optional<String> related = format.map(SHARED::get)
+                .filter(setting -> !setting.matcher(entry.source.text()).find())
+                .flatMap(missing -> format.map(holdersOfShared::get));
+        return new Entry(entry.name, entry.place, entry.source, entry.inPlace, related);
     }
 
     /** Whether it is written line by line after a {@code |}. */

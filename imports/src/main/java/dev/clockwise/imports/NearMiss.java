@@ -24,6 +24,7 @@ record NearMiss(Pattern line, String advice) {
             of(
                     "(STATUS(_WITH_PORT)?:\\d*:?NORMAL|Schema versions:).*",
                     "is output of nodetool without the ring" + RING),
+            of("Datacenter: .*", "lacks the header from Address to Token" + RING),
             of("(partitioner|num_tokens|endpoint_snitch):.*", "is cassandra.yaml, which lists no ring" + RING),
             of("cluster_state:.*", "is the output of CLUSTER INFO, which lists no nodes" + NODES),
             of("(\\d+[)#] +)*+\"?replication-offset\"?( .*)?", "is the output of CLUSTER SHARDS" + NODES),
@@ -56,6 +57,10 @@ record NearMiss(Pattern line, String advice) {
 
     /** Refuses a text that no importer recognizes, if it is known what it is. */
     static void refuse(Source source) {
+        if (source.text().isBlank()) {
+            throw new DocumentException(
+                    source.name(), "has no text, apart from any prompts and messages: check the command that made it");
+        }
         if (source.isOwnDocument()) {
             throw new DocumentException(
                     source.name(), "is a topology document already: use it with -t, without import");

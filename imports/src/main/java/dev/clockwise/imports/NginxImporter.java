@@ -70,10 +70,23 @@ final class NginxImporter {
                     if (next.name().equals("upstream")) {
                         pools.add(upstream(statements, next, names, isStream(open)));
                     } else {
+                        requireNoUpstream(next);
                         open.push(next);
                     }
                 }
                 case SIMPLE -> {}
+            }
+        }
+    }
+
+    /** A stray line above an upstream would make it a block of another name, and hide it. */
+    private static void requireNoUpstream(Statement block) {
+        for (Word word : block.words()) {
+            if (word.is("upstream") && word.place().line() > block.place().line()) {
+                throw block.place()
+                        .error("a statement must end with ; or { (was upstream in line "
+                                + word.place().line() + ", after " + Wording.quoted(block.name())
+                                + "): end it, or remove the line");
             }
         }
     }

@@ -28,7 +28,9 @@ class ConfigurationTest {
         assertThat(pool.topology()).isEqualTo(expected);
         assertThat(owner).isEqualTo(Placement.of(expected).owner("user:42"));
         assertThat(remarks).extracting(Remark::isWarning).containsExactly(true, false);
-        String shown = Files.readString(Path.of("../docs/import.md")).split("```(java)?", -1)[1];
+        String shown = Files.readString(Path.of("../docs/import.md"))
+                .split("```java", -1)[1]
+                .split("```", -1)[0];
         assertThat(Files.readString(Path.of("src/test/java/dev/clockwise/imports/ConfigurationTest.java")))
                 .containsIgnoringWhitespaces(shown);
     }

@@ -84,7 +84,8 @@ class FaultsTest {
         }
         for (String head : List.of("", "apiVersion: v1\nkind: ConfigMap\ndata:\n", "a: |\n")) {
             try {
-                var unused = ConfigurationReader.read(Samples.ofText(head + source.text()), null);
+                var unused = ConfigurationReader.read(
+                        Samples.ofText(head + piece.repeat(GARBAGE / 8 / piece.length())), null);
             } catch (DocumentException e) {
                 assertThat(e.getMessage()).startsWith("t").matches("\\P{Cntrl}*");
             }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -187,6 +188,36 @@ class SavedFormsTest {
     }
 
     @Test
+    void settingsInAnotherEntryAreAWarning() {
+        String haproxy = """
+                  a.cfg: |
+                    defaults
+                      hash-type consistent
+                  b.cfg: |
+                    backend web
+                      balance uri
+                      server x 192.0.2.1:80
+                """;
+        assertThat(Samples.warnings(Samples.pool(CONFIG_MAP + haproxy)))
+                .singleElement()
+                .asString()
+                .contains("\"edge/a.cfg\" was left out");
+        String envoy = "  cds.yaml: |\n" + Samples.text("envoy.yaml").indent(4)
+                + "  lds.yaml: |\n    filters: [ { name: envoy.filters.network.redis_proxy } ]\n";
+        assertThat(Samples.warnings(Samples.pool(CONFIG_MAP + envoy)))
+                .singleElement()
+                .asString()
+                .contains("\"edge/lds.yaml\" was left out");
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void coloursOfATerminalChangeNothing(String name) {
+        String coloured = "\u001b[01;32m" + Samples.text(name).replace("\n", "\u001b[0m\u001b[K\n");
+        assertThat(result(Samples.read(coloured))).isEqualTo(clean(name));
+    }
+
+    @Test
     void mergeKeysAreRead() {
         Configuration read = Samples.read(
                 TWEMPROXY.replace("baskets:", "baskets: &base\n  hash: md5") + "copy:\n  <<: *base\n  hash: murmur\n");
@@ -195,6 +226,7 @@ class SavedFormsTest {
     }
 
     @Test
+    @Tag("long")
     void sizesAreRefusedBeforeTheyTakeMemory() {
         String templates = IntStream.range(0, 1000)
                 .mapToObj(i -> " server-template t" + i + "- 100000 cache.test:80\n")

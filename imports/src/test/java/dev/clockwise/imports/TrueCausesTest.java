@@ -48,6 +48,9 @@ class TrueCausesTest {
             TokenRange:~  TokenRange(start_token:1, end_token:2)     ¦ nodetool describering
             Gossip active          : true                            ¦ nodetool info
             /192.0.2.1~  STATUS:18:NORMAL,-5                         ¦ nodetool without the ring
+            $ kubectl exec pod -- cat it~~                           ¦ has no text, apart from any prompts
+            Datacenter: a~192.0.2.1 r1 Up Normal 1 GiB ? 5           ¦ lacks the header
+            in conf on main~upstream u { hash $uri; server 192.0.2.1; } ¦ t:1:1: a statement must end with ; or { (was upstream in line 2
             num_tokens: 16                                           ¦ is cassandra.yaml
             cluster_state:ok                                         ¦ CLUSTER INFO, which lists no nodes: import what redis-cli cluster nodes
             1) 1) (integer) 0~   3) "0123456789012345678901234567890123456789" ¦ CLUSTER SLOTS

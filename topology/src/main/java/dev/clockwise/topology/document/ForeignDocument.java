@@ -2,6 +2,7 @@ package dev.clockwise.topology.document;
 
 import dev.clockwise.topology.text.SavedText;
 import java.io.IOException;
+import java.util.regex.Pattern;
 
 /**
  * Reads the YAML or JSON of another system as a {@link Value}. It allows more than our own documents do. YAML may have
@@ -11,11 +12,14 @@ public final class ForeignDocument {
 
     private static final int MAX_DEPTH = 100;
 
+    private static final Pattern COLOUR = Pattern.compile("\\e\\[[0-9;]*+[mK]");
+
     private ForeignDocument() {}
 
     /**
      * The text of a file in any form that {@link SavedText} reads. A byte that is not UTF-8 may stand in a comment, so it
-     * becomes U+FFFD. Only 0xa0 becomes a no-break space, which it is in Latin-1.
+     * becomes U+FFFD. Only 0xa0 becomes a no-break space, which it is in Latin-1. The colour codes of a terminal
+     * are dropped.
      *
      * @param name what messages call the document
      * @throws DocumentException if the file is damaged or too large, or at the first control character
@@ -32,6 +36,7 @@ public final class ForeignDocument {
             text.codePoints().map(ForeignDocument::withoutStrayByte).forEach(replaced::appendCodePoint);
             text = replaced.toString();
         }
+        text = COLOUR.matcher(text).replaceAll("");
         DocumentText.requireText(text, name);
         return text;
     }
