@@ -1,7 +1,6 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.topology.text.SavedText;
-import java.io.IOException;
 import java.util.regex.Pattern;
 
 /**
@@ -25,12 +24,7 @@ public final class ForeignDocument {
      * @throws DocumentException if the file is damaged or too large, or at the first control character
      */
     public static String text(byte[] bytes, String name) {
-        String text;
-        try {
-            text = SavedText.decode(bytes, TopologyDocument.MAX_BYTES);
-        } catch (IOException e) {
-            throw new DocumentException(name, "cannot be read: " + e.getMessage(), e);
-        }
+        String text = DocumentText.decode(bytes, name);
         if (SavedText.strayByte(text).isPresent()) {
             StringBuilder replaced = new StringBuilder(text.length());
             text.codePoints().map(ForeignDocument::withoutStrayByte).forEach(replaced::appendCodePoint);
