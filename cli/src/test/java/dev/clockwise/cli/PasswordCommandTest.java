@@ -8,8 +8,10 @@ import dev.clockwise.server.front.PasswordHash;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +34,15 @@ class PasswordCommandTest {
         assertThat(run.lines().get(0)).startsWith("pbkdf2-sha256:600000:").doesNotContain("horse");
         assertThat(PasswordHash.parse(run.lines().get(0)).text())
                 .isEqualTo(run.lines().get(0));
+    }
+
+    @Test
+    void aByteOrderMarkIsNoPartOfThePassword() {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            assertThat(CommandRun.withInput("\ufeff\r\n".getBytes(charset), "password")
+                            .err())
+                    .contains("(was 0)");
+        }
     }
 
     @Test

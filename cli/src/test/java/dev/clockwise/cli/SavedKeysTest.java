@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Placement;
 import dev.clockwise.testkit.SavedForm;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -132,6 +135,8 @@ class SavedKeysTest {
                 Arguments.of(KEYS.replace("café:7", "\u00a0café:7"), "a blank at the start or end of 1 of 40 keys"),
                 Arguments.of(KEYS.replace(":7\n", ":7\r\n"), "1 of 40 lines end with CR"),
                 Arguments.of("k\rl\nm\n", "a CR within its first key"),
+                Arguments.of("k\n\\x3dl\n", "1 of 2 keys have an escape"),
+                Arguments.of("k\nl\nm\nn\no\0\n\0p\n", "2 of 6 keys start or end with a NUL byte"),
                 Arguments.of("key,hits\nk,1\n", "several columns"),
                 Arguments.of(OWNERS, "several columns"),
                 Arguments.of("Key\n" + KEYS, "skipped \"Key\" as a header row"));
@@ -173,8 +178,7 @@ class SavedKeysTest {
 
     static Stream<String> ownersFromSpreadsheets() {
         return Stream.of(
-                "Key\tOwner\n" + OWNERS,
-                "\"cache key\"\t\"server name\"\n" + OWNERS.replaceAll("[^\t\n]+", "\"$0\""),
+                OWNERS.replaceAll("[^\t\n]+", "\"$0\""),
                 OWNERS.replace("\n", "\t\t\n") + "\t\t\t\n",
                 OWNERS.replace("\t", "\t ").replace("\n", "\u00a0\n"),
                 OWNERS.replaceAll("\t(.)", "\t\"$1,w\""));
@@ -186,8 +190,31 @@ class SavedKeysTest {
         assertAlike(run("diff RING --owners -", owners));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Key\tOwner", "\"cache key\"\t\"server name\"", "user_id\tShard"})
+    void aHeaderRowOfOwnersIsSkippedWithAWarning(String header) {
+        CommandRun diff = run("diff RING --owners -", header + "\n" + OWNERS);
+        assertThat(diff.text()).contains("Alike: 40 keys");
+        assertThat(diff.err()).contains("as a header row");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user:david\tnode-old", "video\tlocalhost"})
+    void aFirstRowThatDiffersIsNoHeaderRow(String row) {
+        assertThat(run("diff RING --owners -", row + "\n" + OWNERS).code()).isOne();
+    }
+
+    @Test
+    void aHeaderRowThatArrivesAloneGetsAWarning() {
+        InputStream slow = new SequenceInputStream(
+                new ByteArrayInputStream("key\n".getBytes(UTF_8)), new ByteArrayInputStream(KEYS.getBytes(UTF_8)));
+        assertThat(CommandRun.onScreen(slow, "owner", "--nodes", "n").err()).contains("header row");
+    }
+
     @Test
     void ambiguousOwnersGetAWarning() {
+        assertThat(run("diff RING --owners -", OWNERS + "\"a\"\"b\"\tx\n").err())
+                .contains("1 of 41 keys are in quotes");
         assertThat(run("diff RING --owners -", "x\tk\n").err()).contains("put KEY before OWNER");
         assertThat(run("diff RING --owners -", OWNERS.replaceAll("(?m)^[^\t\n]+", "\"$0\""))
                         .err())

@@ -151,6 +151,13 @@ class TypedFlagsTest {
     }
 
     @Test
+    void anUnknownIdIsNoPartOfTheAddressBeforeIt() throws IOException {
+        CommandRun run = apply(document("{ id: p }"), "--address", "p=redis://127.0.0.1:1,qq=redis://127.0.0.1:2");
+        assertThat(run.err()).contains("\"qq\"");
+        assertThat(run.code()).isEqualTo(2);
+    }
+
+    @Test
     void aRefusedAddressIsToldWithItsCause() throws IOException {
         CommandRun run = apply(document(ADDRESSED), "--add", "q", "--address", "q=redis://:sec/ret@127.0.0.1:2");
         assertThat(run.err()).contains("%2F").doesNotContain("sec", "ret@");

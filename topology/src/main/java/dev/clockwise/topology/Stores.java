@@ -6,6 +6,7 @@ import dev.clockwise.topology.store.EtcdStore;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.store.ZooKeeperStore;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** Finds stores by their names: {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY}, or the path of a file. */
 public final class Stores {
@@ -27,7 +28,7 @@ public final class Stores {
             return new FileStore(Path.of(name));
         }
         String scheme = name.substring(0, name.indexOf(':'));
-        return switch (scheme) {
+        return switch (scheme.toLowerCase(Locale.ROOT)) {
             case "zk" -> ZooKeeperStore.open(name);
             case "etcd" -> EtcdStore.open(name);
             default ->

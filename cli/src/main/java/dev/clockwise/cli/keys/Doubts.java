@@ -19,6 +19,7 @@ public final class Doubts {
     private long keys;
     private long quoted;
     private long padded;
+    private long withNul;
 
     /** Looks at a key. The usual one costs a look at its first and last byte. */
     public void key(byte[] bytes, int from, int to) {
@@ -37,7 +38,9 @@ public final class Doubts {
                 return;
             }
         }
-        if (first <= ' ' || last <= ' ') {
+        if (first == 0 || last == 0) {
+            withNul++;
+        } else if (first <= ' ' || last <= ' ') {
             padded += Blanks.isPadded(new String(bytes, from, to - from, StandardCharsets.UTF_8)) ? 1 : 0;
         }
     }
@@ -52,6 +55,7 @@ public final class Doubts {
         keys += other.keys;
         quoted += other.quoted;
         padded += other.padded;
+        withNul += other.withNul;
     }
 
     long keys() {
@@ -65,8 +69,18 @@ public final class Doubts {
 
     /** Prints the warnings about the file of this name. */
     public void tell(String name, Terminal terminal) {
+        tell(name, terminal, keys / 2);
+    }
+
+    /** Up to {@code quotesAllowed} keys in quotes get no warning. */
+    void tell(String name, Terminal terminal, long quotesAllowed) {
         List<String> warnings = new ArrayList<>(others);
-        if (2 * quoted > keys) {
+        if (withNul > 0) {
+            warnings.add(ofAll(withNul)
+                    + " keys start or end with a NUL byte, as in UTF-16 that was appended to UTF-8: save the file in one encoding"
+                    + OR_RAW);
+        }
+        if (quoted > quotesAllowed) {
             warnings.add(ofAll(quoted) + " keys are in quotes, which count as part of a key: remove them"
                     + " (redis-cli prints none into a pipe)" + OR_RAW);
         }

@@ -16,8 +16,11 @@ public final class OwnerLines {
 
     public static final String KIND = "owners file";
 
-    private static final Pattern HEADER = Pattern.compile("(?i)[^\t0-9]*(key|name|id)[^\t0-9]*\t"
-            + "[^\t0-9]*(owner|node|server|host|shard|backend|address|instance)[^\t0-9]*");
+    /** A column title of words, one of which is among the given ones. */
+    private static final String TITLE = "\"?([a-z]+[ _-])*(%s)s?([ _-][a-z]+)*\"?";
+
+    private static final Pattern HEADER = Pattern.compile("(?i)" + TITLE.formatted("key|name|keyname|id") + "\t *"
+            + TITLE.formatted("owner|node|server|host|hostname|shard|backend|address|instance"));
 
     private final KeySource source;
     private final Predicate<String> isId;
@@ -46,7 +49,8 @@ public final class OwnerLines {
             lines.doubts.add(lines.doubts.ofAll(lines.wide) + " lines have more than two columns, and all but the last"
                     + " count as the key: keep only KEY and OWNER");
         }
-        lines.doubts.tell(source.name(KIND), terminal);
+        // A spreadsheet quotes only the keys that need it.
+        lines.doubts.tell(source.name(KIND), terminal, 0);
     }
 
     private void line(byte[] bytes, int offset, int length) {
@@ -82,6 +86,9 @@ public final class OwnerLines {
                 doubts.add("its first key is a node, and its first owner is none: put KEY before OWNER");
             }
             sink.accept(key, owner);
+        } else {
+            doubts.add("skipped " + Wording.quoted(new String(bytes, from, to - from, UTF_8))
+                    + " as a header row: remove that line");
         }
     }
 

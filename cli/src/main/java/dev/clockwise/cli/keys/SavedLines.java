@@ -21,6 +21,8 @@ final class SavedLines implements KeyLines.BatchSink {
     private boolean begun;
     private long carriageReturns;
     private long unended;
+    private long escaped;
+    private boolean titleKept;
 
     SavedLines(KeyLines.BatchSink sink) {
         this.sink = sink;
@@ -36,6 +38,14 @@ final class SavedLines implements KeyLines.BatchSink {
         if (carriageReturns > 0 && carriageReturns + unended < all.keys()) {
             all.add(all.ofAll(carriageReturns)
                     + " lines end with CR, which was read as a line end: use one kind of line end");
+        }
+        long escaped = threads.stream().mapToLong(each -> each.escaped).sum();
+        if (escaped > 0) {
+            all.add(all.ofAll(escaped)
+                    + " keys have an escape such as \\x09, which counts as four characters: write the byte itself");
+        }
+        if (all.keys() > 1 && threads.stream().anyMatch(each -> each.titleKept)) {
+            all.add("its first line looks like a header row, but arrived alone and counts as a key: remove that line");
         }
         return all;
     }
@@ -59,6 +69,7 @@ final class SavedLines implements KeyLines.BatchSink {
                 }
             }
             doubts.key(bytes, from, to);
+            escaped += Fields.hasEscape(bytes, from, to) ? 1 : 0;
             carriageReturns += to < end ? 1 : 0;
             unended += to == end && batch.isUnended(i) ? 1 : 0;
             batch.set(kept++, from, to);
@@ -69,7 +80,9 @@ final class SavedLines implements KeyLines.BatchSink {
 
     /** A title is a header row only if more lines came with it. A program may be waiting for the owner of that word. */
     private boolean skipsFirst(String line, boolean more) {
-        if (more && HEADER.matcher(line).matches()) {
+        boolean title = HEADER.matcher(line).matches();
+        titleKept = title && !more;
+        if (title && more) {
             doubts.add("skipped " + Wording.quoted(line) + " as a header row: remove that line");
             return true;
         }

@@ -4,9 +4,11 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.server.front.PasswordHash;
+import dev.clockwise.topology.text.SavedText;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -71,9 +73,8 @@ public final class PasswordCommand implements Callable<Integer> {
 
     private char[] line() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int next = terminal.in().read();
-                next >= 0 && next != '\n';
-                next = terminal.in().read()) {
+        InputStream in = SavedText.open(terminal.in());
+        for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
             line.write(next);
             if (line.size() > LONGEST) {
                 throw new Fault("a password must be at most 1024 characters (was longer): give a shorter one");

@@ -6,6 +6,7 @@ import dev.clockwise.cli.keys.Blanks;
 import dev.clockwise.cli.options.NodeLists.Setting;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,8 @@ final class AddressList {
 
     private static final String SCHEME = "[A-Za-z][A-Za-z0-9+.-]*://";
     private static final Pattern LOGIN = Pattern.compile("(?s)(" + SCHEME + ")([^/?#]*)(@.*)");
+
+    private static final Pattern NEXT = Pattern.compile(",([^,=@]+)=\\s*" + SCHEME);
 
     private AddressList() {}
 
@@ -39,6 +42,11 @@ final class AddressList {
                         : first(rest.substring(end + 1), topology).filter(each -> isNoPassword(each.value()));
             } while (end >= 0 && next.isEmpty());
             String address = Blanks.strip(end < 0 ? rest : rest.substring(0, end));
+            Matcher unknown = NEXT.matcher(address);
+            if (unknown.find()) {
+                throw new Fault(option + " or --replace must name nodes of the topology (was "
+                        + Wording.quoted(Blanks.strip(unknown.group(1))) + "): correct the id");
+            }
             settings.add(new Setting(setting.id(), encoded(setting.id(), address, terminal)));
         }
         return settings;

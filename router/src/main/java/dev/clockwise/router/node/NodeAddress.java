@@ -1,10 +1,6 @@
 package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
-import io.netty.util.NetUtil;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -132,19 +128,6 @@ public record NodeAddress(
         return node.address() == null
                 ? "node " + node.quotedId() + " has no address, and its id"
                 : "the address of node " + node.quotedId();
-    }
-
-    /** Whether the host is {@code localhost} or an IP address of this machine. No name is looked up. */
-    public boolean isOnThisMachine() {
-        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
-        if (address == null) {
-            return host.equals("localhost");
-        }
-        try {
-            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-        } catch (SocketException unknown) {
-            return false;
-        }
     }
 
     /** Host and port. */

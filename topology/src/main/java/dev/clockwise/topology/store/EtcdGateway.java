@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.clockwise.topology.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -41,6 +43,11 @@ final class EtcdGateway {
     private volatile @Nullable String token;
 
     EtcdGateway(StoreAddress address) {
+        if (address.tls() && address.members().stream().anyMatch(each -> each.contains("_"))) {
+            throw new StoreException(
+                    address.shown(),
+                    "Java's HTTPS client accepts no underscore in a host name: use another name of the host, or its IP address");
+        }
         this.address = address;
         member = new AtomicInteger(
                 ThreadLocalRandom.current().nextInt(address.members().size()));
@@ -69,7 +76,7 @@ final class EtcdGateway {
     }
 
     /** Calls a method that answers in lines without end. To cancel the result closes the connection. */
-    Future<?> stream(String method, String json, Flow.Subscriber<String> lines) {
+    Future<?> stream(String method, String json, Flow.Subscriber<String> lines) throws UnknownHostException {
         return http.sendAsync(
                 request(member.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
     }
@@ -82,9 +89,20 @@ final class EtcdGateway {
         return bytes.toString(UTF_8);
     }
 
-    private HttpRequest request(int asked, String method, String json, @Nullable String authorization) {
-        URI uri = URI.create(
-                (address.tls() ? "https://" : "http://") + address.members().get(asked) + "/v3/" + method);
+    /** The JDK's HTTP client refuses a host name with an underscore, so such a name is resolved here. */
+    private static String authority(String member) throws UnknownHostException {
+        if (!member.contains("_")) {
+            return member;
+        }
+        int colon = member.lastIndexOf(':');
+        String host = InetAddress.getAllByName(member.substring(0, colon))[0].getHostAddress();
+        return (host.contains(":") ? "[" + host + "]" : host) + member.substring(colon);
+    }
+
+    private HttpRequest request(int asked, String method, String json, @Nullable String authorization)
+            throws UnknownHostException {
+        URI uri = URI.create((address.tls() ? "https://" : "http://")
+                + authority(address.members().get(asked)) + "/v3/" + method);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .header("Grpc-Metadata-Hasleader", "true") // A member without a leader says so at once.
                 .POST(HttpRequest.BodyPublishers.ofString(json));

@@ -2,8 +2,12 @@ package dev.clockwise.topology.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.clockwise.topology.text.SavedText;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -13,7 +17,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,9 +49,9 @@ record StoreAddress(
         @Nullable Path ca,
         @Nullable Path identity) {
 
-    private static final String MEMBER = "(?:[A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
+    private static final String MEMBER = "(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
     private static final Pattern NAME =
-            Pattern.compile("(?<scheme>[a-z]+://)(?:(?<user>[^:@/?]+)(?::(?<password>.*))?@)?"
+            Pattern.compile("(?<scheme>[A-Za-z]+://)(?:(?<user>[^:@/?]+)(?::(?<password>.*))?@)?"
                     + "(?<members>" + MEMBER + "(?:," + MEMBER + ")*)"
                     + "(?<path>(?:/\\w[\\w.-]*)+)(?:\\?(?<options>[^@]*))?");
     private static final Pattern OPTION = Pattern.compile("tls=true|(?:ca|identity|password-file)=.+");
@@ -60,7 +66,7 @@ record StoreAddress(
                     "this is no name of a store: write " + scheme
                             + "HOST:PORT,HOST:PORT/PATH, with letters, digits and . _ - / in the path");
         }
-        String shown = parts.group("scheme") + parts.group("members") + parts.group("path");
+        String shown = parts.group("scheme").toLowerCase(Locale.ROOT) + parts.group("members") + parts.group("path");
         Map<String, String> options = options(shown, parts.group("options"));
         String user = decode(shown, parts.group("user"));
         Path passwordFile = file(shown, options, "password-file");
@@ -82,7 +88,10 @@ record StoreAddress(
 
     private static String withPort(String shown, String member, int usualPort) {
         try {
-            int port = new URI("//" + member).parseServerAuthority().getPort();
+            // Container tools put underscores into host names, which URI refuses.
+            int port = new URI("//" + member.replace('_', 'x'))
+                    .parseServerAuthority()
+                    .getPort();
             if (port == 0 || port > 65_535) {
                 throw new StoreException(shown, "a port must be 1 to 65535 (was " + port + ")");
             }
@@ -128,8 +137,9 @@ record StoreAddress(
     }
 
     private static String firstLine(String shown, Path file) {
-        try {
-            return Files.readString(file).lines().findFirst().orElse("");
+        try (InputStream in = SavedText.open(Files.newInputStream(file));
+                BufferedReader text = new BufferedReader(new InputStreamReader(in, UTF_8.newDecoder()))) {
+            return Objects.requireNonNullElse(text.readLine(), "");
         } catch (IOException e) {
             throw new StoreException(shown, file + " cannot be read as text: put the password in its first line", e);
         }

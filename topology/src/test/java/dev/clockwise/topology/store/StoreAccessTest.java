@@ -69,6 +69,26 @@ class StoreAccessTest {
     }
 
     @Test
+    void aNameIsReadAsPeopleTypeIt() {
+        try (Store zooKeeper = open("ZK://127.0.0.1:1/a");
+                Store etcd = open("Etcd://127.0.0.1:1/a")) {
+            assertThat(List.of(zooKeeper.name(), etcd.name()))
+                    .containsExactly("zk://127.0.0.1:1/a", "etcd://127.0.0.1:1/a");
+        }
+        assertThat(StoreAddress.parse("zk://site_zk_1,site_zk_2:7/a", 2181).members())
+                .containsExactly("site_zk_1:2181", "site_zk_2:7");
+        assertThatThrownBy(() -> open("etcd://site_etcd_1/a?tls=true")).hasMessageContaining("underscore");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aPasswordFileIsReadAsEditorsSaveIt(String charset, @TempDir Path folder) throws IOException {
+        Path file = Files.write(folder.resolve("password"), "\ufeffs3cret\r\n".getBytes(charset));
+        assertThat(StoreAddress.parse("zk://ann@h/a?password-file=" + file, 1).password())
+                .isEqualTo("s3cret");
+    }
+
+    @Test
     void usersOfZooKeeper() throws Exception {
         try (Ensemble ensemble = ZooKeeperEnsemble.start(1);
                 CuratorFramework admin = CuratorFrameworkFactory.newClient(
