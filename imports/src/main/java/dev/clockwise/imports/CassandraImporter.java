@@ -58,6 +58,8 @@ final class CassandraImporter {
                 Map<String, Member> members = centres.getOrDefault(pool, Map.of());
                 if (members.isEmpty() && words.size() == 1) {
                     lastTokens.put(pool, words.get(0));
+                } else if (!members.isEmpty() && !lastTokens.containsKey(pool) && isNoRow(words)) {
+                    pool.skip(line);
                 } else {
                     addRow(pool, members, words);
                     lastTokens.computeIfPresent(
@@ -76,6 +78,11 @@ final class CassandraImporter {
                         + ": the output is cut short, so import all of it"));
         end(centres);
         return List.copyOf(centres.keySet());
+    }
+
+    /** A damaged row still has a status or a digit. */
+    private static boolean isNoRow(List<Word> words) {
+        return indexOfStatus(words) < 0 && rest(words, 0).chars().noneMatch(Character::isDigit);
     }
 
     private static String rest(List<Word> words, int from) {

@@ -40,7 +40,7 @@ final class ConfigurationReader {
     static Optional<Format> guess(Source file) {
         Source source = Transcript.of(file).source();
         List<Manifest.Entry> entries = Manifest.entries(source);
-        return Format.of(entries.isEmpty() ? source : entries.get(0).source());
+        return Format.of(entries.isEmpty() ? source : entries.get(0).text());
     }
 
     private static Optional<List<Pool>> plain(Source source, @Nullable Format given) {
@@ -59,7 +59,7 @@ final class ConfigurationReader {
 
     private static List<Pool> wrapped(Source source, List<Manifest.Entry> entries, @Nullable Format given) {
         List<Manifest.Entry> chosen = entries.stream()
-                .filter(entry -> given == null || given.recognizes(entry.source()))
+                .filter(entry -> given == null || given.recognizes(entry.text()))
                 .toList();
         if (chosen.isEmpty()) {
             throw new DocumentException(
@@ -95,7 +95,7 @@ final class ConfigurationReader {
     /** An entry that cannot be read does not stop the others. It stands as a pool without a topology. */
     private static List<Pool> pools(Source source, Manifest.Entry entry, @Nullable Format given, boolean alone) {
         try {
-            List<Pool> pools = plain(entry.source(), given).orElseThrow();
+            List<Pool> pools = plain(entry.placed().get(), given).orElseThrow();
             String origin = "read from the entry " + Wording.quoted(entry.name())
                     + (entry.inPlace() ? "" : "; line numbers count from the start of its text");
             for (Pool pool : pools) {

@@ -126,8 +126,9 @@ final class EnvoyRedis {
 
     private static boolean seemsRedis(Mapping cluster) {
         return options(cluster) != null
+                || mentions(Fields.find(cluster, "name"), name -> name.matches("(?is).*(redis|valkey).*"))
                 || mentions(Fields.find(cluster, "health_checks"), text -> text.contains("health_checkers.redis"))
-                || mentions(Fields.find(cluster, "load_assignment"), "6379"::equals);
+                || mentions(Fields.find(cluster, "load_assignment"), port -> port.matches("6379|6380"));
     }
 
     private static @Nullable Mapping options(Mapping cluster) {

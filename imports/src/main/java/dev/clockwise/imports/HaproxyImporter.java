@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class HaproxyImporter {
 
     private static final Pattern SECTION = Pattern.compile("[ \\t]*(backend|listen)[ \\t]+[^\\s;{}=:]+([ \\t].*)?");
-    private static final Pattern SERVER = Pattern.compile("[ \\t]*server(-template)?[ \\t]+\\S+[ \\t]+[^;]*");
+    private static final Pattern SERVER = Pattern.compile("[ \\t]*server(-template)?[ \\t]+\\S+[ \\t]+[^;#]*(#.*)?");
 
     private static final Set<String> SECTIONS = Set.of(
             "acme",

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -23,10 +24,18 @@ final class Manifest {
      * A configuration in a manifest.
      *
      * @param name the object and the key that hold it
+     * @param text its text alone
+     * @param placed makes its text with the line numbers for messages, which takes memory for each line before it
      * @param inPlace whether its lines have the numbers that they have in the file
      * @param related another entry with settings that may decide the owners of this one
      */
-    record Entry(String name, Place place, Source source, boolean inPlace, Optional<String> related) {}
+    record Entry(
+            String name,
+            Place place,
+            Source text,
+            Supplier<Source> placed,
+            boolean inPlace,
+            Optional<String> related) {}
 
     /** Settings that decide owners, and that may stand in another file than the servers. */
     private static final Map<Format, Pattern> SHARED = Map.of(
@@ -140,15 +149,16 @@ final class Manifest {
         }
         requireFew(entries.size() + 1, "configurations");
         boolean block = isBlock(text);
-        entries.add(new Entry(name, place, block ? inPlace(text, alone.lines()) : alone, block, Optional.empty()));
+        entries.add(new Entry(
+                name, place, alone, () -> block ? inPlace(text, alone.lines()) : alone, block, Optional.empty()));
     }
 
     private Entry withRelated(Entry entry) {
-        Optional<Format> format = Format.of(entry.source);
+        Optional<Format> format = Format.of(entry.text);
         Optional<String> related = format.map(SHARED::get)
-                .filter(setting -> !setting.matcher(entry.source.text()).find())
+                .filter(setting -> !setting.matcher(entry.text.text()).find())
                 .flatMap(missing -> format.map(holdersOfShared::get));
-        return new Entry(entry.name, entry.place, entry.source, entry.inPlace, related);
+        return new Entry(entry.name, entry.place, entry.text, entry.placed, entry.inPlace, related);
     }
 
     /** Whether it is written line by line after a {@code |}. */

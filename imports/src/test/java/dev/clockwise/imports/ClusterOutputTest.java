@@ -60,6 +60,14 @@ class ClusterOutputTest {
         assertThat(Samples.warnings(pool)).singleElement().asString().startsWith("a master has no " + missing);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"logout", "myhost% exit", "Connection to db closed."})
+    void aLineBehindTheWholeRingIsSkipped(String line) {
+        Pool pool = Samples.pool(RING + "\n" + line + "\n");
+        assertThat(pool.topology()).isEqualTo(Samples.pool(RING).topology());
+        assertThat(pool.remarks()).map(Remark::toString).anyMatch(remark -> remark.contains("skipped"));
+    }
+
     @Test
     void otherLinesAroundTheNodesAreSkipped() {
         Pool pool =

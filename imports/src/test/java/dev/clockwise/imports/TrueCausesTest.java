@@ -24,6 +24,7 @@ class TrueCausesTest {
             backend b~ balance uri~ server a _kv._tcp.test resolvers dns          ¦ come from an SRV record
             backend b~ balance uri~ server a 192.0.2.1:80 weight\u200b 9          ¦ a character beyond ASCII
             name: c~lb_policy: MAGLEV~maglev_lb_config\u200b: {}~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ a character beyond ASCII
+            name: my_redis~lb_policy: MAGLEV~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ seems to be Redis
             {"pools": {"p": {"servers": ["a:1"]}}}                                ¦ no route is here
             {"pools": {"p": {"servers": ["a:1"]}}, "route": {"type": "ModifyKeyRoute", "target": "PoolRoute|p"}} ¦ may change the key
             {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ another hash, salt, weights
@@ -106,5 +107,11 @@ class TrueCausesTest {
         assertThat(Samples.pool(text.replace('~', '\n')).topology().nodes())
                 .extracting(Node::address)
                 .containsExactly(address);
+    }
+
+    @Test
+    void aServerWithASemicolonInItsCommentIsHaproxy() {
+        Pool pool = Samples.pool("backend b\n  balance uri\n  server a 192.0.2.1:80 # old; replace\n");
+        assertThat(pool.topology().nodes()).hasSize(1);
     }
 }
