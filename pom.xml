@@ -20,20 +20,21 @@
 
   <!-- Dependencies only point up this list: local and core know no other module. -->
   <modules>
-    <module>local</module>
-    <module>testkit</module>
-    <module>core</module>
-    <module>dialects</module>
-    <module>topology</module>
-    <module>imports</module>
-    <module>spymemcached</module>
-    <module>wire</module>
-    <module>router</module>
-    <module>mover</module>
-    <module>server</module>
+    <module>redis/local</module>
+    <module>testing/testkit</module>
+    <module>library/core</module>
+    <module>library/dialects</module>
+    <module>library/topology</module>
+    <module>library/imports</module>
+    <module>library/spymemcached</module>
+    <module>redis/wire</module>
+    <module>redis/router</module>
+    <module>redis/inspect</module>
+    <module>redis/mover</module>
+    <module>redis/server</module>
     <module>cli</module>
     <module>bench</module>
-    <module>peers</module>
+    <module>testing/peers</module>
   </modules>
 
   <properties>
@@ -170,6 +171,17 @@
       <dependency>
         <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-router</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-router</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-inspect</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,6 +22,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-inspect</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-mover</artifactId>
     </dependency>
     <dependency>

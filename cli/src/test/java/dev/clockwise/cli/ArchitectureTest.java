@@ -44,6 +44,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.local",
                         "dev.clockwise.hash",
                         "dev.clockwise.imports",
+                        "dev.clockwise.inspect",
                         "dev.clockwise.movement",
                         "dev.clockwise.mover..",
                         "dev.clockwise.mover.copy",

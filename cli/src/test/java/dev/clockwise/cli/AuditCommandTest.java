@@ -17,7 +17,7 @@ import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
@@ -59,7 +59,7 @@ class AuditCommandTest {
     private final Path file;
     private final Server router;
     private final Admin admin;
-    private final Talk client;
+    private final TestClient client;
 
     AuditCommandTest(@TempDir Path folder) throws IOException, InterruptedException {
         for (int i = 0; i < 3; i++) {
@@ -75,7 +75,7 @@ class AuditCommandTest {
                 folder.resolve("server.yaml"))));
         RedisListener listener = router.clusters().get(0).listener();
         admin = open(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "test")));
-        client = open(new Talk(listener.address().getPort()));
+        client = open(new TestClient(listener.address().getPort()));
     }
 
     @BeforeEach
@@ -146,7 +146,7 @@ class AuditCommandTest {
 
     @Test
     void onlyTheFileThatRoutersServeRemoves() throws IOException {
-        try (Talk node = servers.get(0).connect()) {
+        try (TestClient node = servers.get(0).connect()) {
             node.ask("CLIENT KILL TYPE normal");
         }
         awaitNameplates();
@@ -163,7 +163,7 @@ class AuditCommandTest {
 
         router.close();
         assertThat(run("audit", "--remove --yes").err()).contains("no router is connected", "--trust-file");
-        try (Talk silent = servers.get(0).connect()) {
+        try (TestClient silent = servers.get(0).connect()) {
             silent.ask("CLIENT SETNAME " + NodeOptions.of("library").name());
             assertThat(run("audit", "--remove --yes").err()).contains("does not tell what it serves");
             assertThat(run("audit", "--remove --yes --trust-file").text()).contains("Removed 3,200 keys.");
@@ -244,7 +244,7 @@ class AuditCommandTest {
         Revision now = TopologyDocument.readRevision(file);
         await().atMost(PATIENCE).untilAsserted(() -> {
             for (Node node : now.topology().nodes()) {
-                try (Talk talk = new Talk(NodeAddress.of(node).port())) {
+                try (TestClient talk = new TestClient(NodeAddress.of(node).port())) {
                     assertThat(talk.ask("CLIENT LIST"))
                             .doesNotContain("changing")
                             .contains(

@@ -177,7 +177,7 @@ class ImportCommandTest {
     }
 
     private static String configuration(String name) {
-        return Path.of("../imports/src/test/resources/imports", name).toString();
+        return Path.of("../library/imports/src/test/resources/imports", name).toString();
     }
 
     @Test

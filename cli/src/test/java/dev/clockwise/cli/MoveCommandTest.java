@@ -9,7 +9,7 @@ import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -59,7 +59,7 @@ class MoveCommandTest {
     }
 
     private static String ask(RedisServer server, String command) throws IOException {
-        try (Talk talk = server.connect()) {
+        try (TestClient talk = server.connect()) {
             String reply = talk.ask(command);
             talk.ask("PING"); // so the pre-flight sees no client of keys, however late the server sees the close
             return reply;
@@ -68,7 +68,7 @@ class MoveCommandTest {
 
     private static void fence(RedisServer server, long version) throws IOException {
         String runId = ask(server, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
-        try (Talk talk = server.connect()) {
+        try (TestClient talk = server.connect()) {
             talk.send("SET", Fence.KEY, Fence.text(version, runId));
             talk.read();
             talk.ask("PING");

@@ -7,7 +7,7 @@ import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.RunningPeer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.BufferedReader;
@@ -182,7 +182,7 @@ class MoveUnderTrafficTest {
                             .map(MoveUnderTrafficTest::withoutFigures)
                             .toList());
             assertThat(await(up, "traffic on 3 nodes, epoch 2")).endsWith(FAULTLESS);
-            try (Talk client = new Talk(port)) {
+            try (TestClient client = new TestClient(port)) {
                 for (String key : keys) {
                     assertThat(client.ask("GET " + key)).endsWith("\n" + key + "\r\n");
                 }
@@ -217,7 +217,7 @@ class MoveUnderTrafficTest {
         try (RunningPeer twemproxy = new RunningPeer("nutcracker")) {
             twemproxy.start(
                     () -> {
-                        new Talk(port).close();
+                        new TestClient(port).close();
                         return true;
                     },
                     List.of(
@@ -227,7 +227,7 @@ class MoveUnderTrafficTest {
                             "127.0.0.1",
                             "-s",
                             "" + FreePorts.take(1).get(0)));
-            try (Talk client = new Talk(port)) {
+            try (TestClient client = new TestClient(port)) {
                 for (String key : keys) {
                     assertThat(client.ask("SET " + key + " " + key)).startsWith("+OK");
                 }

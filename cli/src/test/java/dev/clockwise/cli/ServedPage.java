@@ -9,7 +9,7 @@ import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
 import dev.clockwise.server.document.ServerDocument;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
@@ -72,8 +72,8 @@ final class ServedPage implements AutoCloseable {
 
     /** Sends one command for each key. */
     void read(List<String> keys) throws IOException {
-        try (Talk client =
-                new Talk(server.clusters().get(0).listener().address().getPort())) {
+        try (TestClient client =
+                new TestClient(server.clusters().get(0).listener().address().getPort())) {
             for (String key : keys) {
                 client.send("STRLEN", key);
                 client.readNumber();

@@ -6,7 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -54,7 +54,7 @@ class TopologyCommandTest {
         try (Ensemble ensemble = Ensemble.start(scheme, 1);
                 RedisServer first = RedisServer.start();
                 RedisServer second = RedisServer.start();
-                Talk talk = second.connect()) {
+                TestClient talk = second.connect()) {
             store = ensemble.name("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
             write("embedded.yaml", EMBEDDED);
             assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a file");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -33,24 +33,24 @@ class UpDescriptorsTest {
     void nodesTheFileAndHealthKeepTheirDescriptors() throws Exception {
         try (RedisServer first = RedisServer.start();
                 RedisServer second = RedisServer.start();
-                Talk atSecond = second.connect()) {
+                TestClient atSecond = second.connect()) {
             Process up = up(topology(1, first));
             int port = port(up, "serving");
             int admin = port(up, "admin");
-            Talk ordinary = hold(new Talk(port));
+            TestClient ordinary = hold(new TestClient(port));
 
-            List<Talk> greedy = admitted(port);
+            List<TestClient> greedy = admitted(port);
             assertThat(greedy).hasSizeBetween(20, 200);
             List<String> replies = new ArrayList<>();
-            for (Talk client : greedy) {
+            for (TestClient client : greedy) {
                 replies.add(client.ask("WATCH k"));
             }
             assertThat(replies).contains("+OK\r\n").last().asString().contains("raise ulimit -n");
             assertThat(ordinary.ask("BLPOP q 0")).contains("raise ulimit -n");
             assertThat(ordinary.ask("SCRIPT KILL")).contains("raise ulimit -n");
             for (int i = 0; i < 300; i++) {
-                hold(new Talk(port));
-                hold(new Talk(admin));
+                hold(new TestClient(port));
+                hold(new TestClient(admin));
             }
 
             assertThat(health(admin)).startsWith("HTTP/1.1 200");
@@ -59,10 +59,10 @@ class UpDescriptorsTest {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> ordinary.ask("GET where").contains("second"));
 
-            for (Talk client : greedy) {
+            for (TestClient client : greedy) {
                 client.close();
             }
-            List<Talk> later = new ArrayList<>();
+            List<TestClient> later = new ArrayList<>();
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> later.addAll(admitted(port)) && later.size() >= greedy.size());
             assertThat(ordinary.ask("WATCH k")).isEqualTo("+OK\r\n");
@@ -78,10 +78,10 @@ class UpDescriptorsTest {
     }
 
     /** New clients, until one is refused. */
-    private List<Talk> admitted(int port) throws IOException {
-        List<Talk> clients = new ArrayList<>();
+    private List<TestClient> admitted(int port) throws IOException {
+        List<TestClient> clients = new ArrayList<>();
         while (true) {
-            Talk client = hold(new Talk(port));
+            TestClient client = hold(new TestClient(port));
             String reply = client.ask("PING");
             if (!reply.equals("+PONG\r\n")) {
                 assertThat(reply).isEqualTo("-ERR max number of clients reached\r\n");

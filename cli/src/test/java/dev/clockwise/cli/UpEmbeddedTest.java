@@ -7,7 +7,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
@@ -73,8 +73,8 @@ class UpEmbeddedTest {
     }
 
     /** Connects to the port in the next line that begins so. */
-    private static Talk connect(Process up, String beginning) throws IOException {
-        return new Talk(port(up, beginning));
+    private static TestClient connect(Process up, String beginning) throws IOException {
+        return new TestClient(port(up, beginning));
     }
 
     private static int port(Process up, String beginning) throws IOException {
@@ -106,8 +106,8 @@ class UpEmbeddedTest {
                     folder.resolve("redis-server"), RedisServer.version().path());
         }
         Process up = up("--port", "0", "--admin-port", "off", "--threads", "1");
-        try (Talk client = connect(up, "serving");
-                Talk node = connect(up, "  node-1")) {
+        try (TestClient client = connect(up, "serving");
+                TestClient node = connect(up, "  node-1")) {
             assertThat(client.ask("MSET a 1 b 2 c 3 d 4")).isEqualTo("+OK\r\n");
             assertThat(node.ask("INFO server")).contains("executable:" + (installed ? folder : temporary));
             assertThat(node.ask("CONFIG SET dir /")).startsWith("-");
@@ -135,8 +135,8 @@ class UpEmbeddedTest {
                 folder.resolve("server.yaml"),
                 "clockwise: 1\nadmin: { address: '127.0.0.1:0' }\ndrain: 60s\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: t.yaml }]");
         Process up = up("-c", document.toString());
-        try (Talk client = connect(up, "serving");
-                Talk node = new Talk(
+        try (TestClient client = connect(up, "serving");
+                TestClient node = new TestClient(
                         Integer.parseInt(Files.readString(topology).replaceFirst("(?s).*\\.1:(\\d+).*", "$1")))) {
             try (Socket admin = new Socket(InetAddress.getLoopbackAddress(), port(up, "admin"))) {
                 admin.getOutputStream()
@@ -166,7 +166,7 @@ class UpEmbeddedTest {
         Path file =
                 Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: '127.0.0.1:1' }]");
         Process up = up("-t", file.toString(), "--port", "0", "--admin-port", "off");
-        try (Talk client = connect(up, "serving")) {
+        try (TestClient client = connect(up, "serving")) {
             CommandRun plan = CommandRun.of(
                     "plan", "-t", file.toString(), "--remove", "a", "--add", "b", "--address", "b=embedded", "--apply");
             assertThat(plan.code()).as(plan.err()).isZero();
@@ -187,7 +187,7 @@ class UpEmbeddedTest {
             Revision first = Revision.of(Topology.of(Node.of("a").withAddress("127.0.0.1:" + redis.port())));
             StoreSource.create(store, first, "test", false);
             Process up = up("-t", store.name(), "--port", "0", "--admin-port", "off", "--threads", "1");
-            try (Talk client = connect(up, "serving");
+            try (TestClient client = connect(up, "serving");
                     TopologySource source = TopologySource.open(store.name())) {
                 // The first connection needs the store, to give the server its fence.
                 assertThat(client.ask("SET k 0")).isEqualTo("+OK\r\n");
@@ -206,7 +206,7 @@ class UpEmbeddedTest {
                     folder.resolve("server.yaml"),
                     "clockwise: 1\nadmin: off\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: '"
                             + store.name() + "' }]");
-            try (Talk client = connect(up("-c", document.toString()), "serving")) {
+            try (TestClient client = connect(up("-c", document.toString()), "serving")) {
                 assertThat(client.ask("INCR k")).isEqualTo(":2\r\n");
             }
         }

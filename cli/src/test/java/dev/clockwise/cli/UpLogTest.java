@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.router.protocol.Fence;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.store.Store;
 import java.io.FileInputStream;
@@ -131,7 +131,7 @@ class UpLogTest {
         stuck.process().destroy();
         stuck.process().waitFor(); // the lower epoch is set already
         for (RedisServer server : List.of(first, second)) {
-            try (Talk direct = server.connect()) {
+            try (TestClient direct = server.connect()) {
                 assertThat(direct.ask("DEL " + Fence.KEY)).isEqualTo(":1\r\n");
             }
         }
@@ -148,7 +148,7 @@ class UpLogTest {
 
     /** Leaves at a server what a move of that version leaves. */
     private static void fence(RedisServer server, long version) throws IOException {
-        try (Talk direct = server.connect()) {
+        try (TestClient direct = server.connect()) {
             String run = direct.ask("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
             direct.send("SET", Fence.KEY, Fence.text(version, run));
             assertThat(direct.read()).asString(UTF_8).isEqualTo("+OK\r\n");
@@ -163,7 +163,7 @@ class UpLogTest {
     /** A server that answers {@code GET where} with its name. */
     private RedisServer server(String name) throws IOException, InterruptedException {
         RedisServer server = hold(RedisServer.start());
-        try (Talk direct = server.connect()) {
+        try (TestClient direct = server.connect()) {
             assertThat(direct.ask("SET where " + name)).isEqualTo("+OK\r\n");
         }
         return server;
@@ -228,7 +228,7 @@ class UpLogTest {
     }
 
     private static String ask(Up up, String command) throws IOException {
-        try (Talk client = new Talk(up.port())) {
+        try (TestClient client = new TestClient(up.port())) {
             return client.ask(command);
         }
     }

@@ -4,7 +4,7 @@ import dev.clockwise.testkit.IdleClients;
 import dev.clockwise.testkit.ProcessMemory;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SlowReaders;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -96,7 +96,7 @@ public final class RouterLimits {
     private void deep() throws IOException {
         long begin = System.nanoTime();
         boolean right = true;
-        try (Talk client = router.connect()) {
+        try (TestClient client = router.connect()) {
             for (int i = 0; i < DEEP; i++) {
                 client.send("APPEND", "deep:" + i, "value " + i);
             }
@@ -119,9 +119,9 @@ public final class RouterLimits {
     private void large(int mebibytes) throws IOException {
         byte[] value = new byte[Math.toIntExact(mebibytes * MEBIBYTE)];
         new SplittableRandom(7).nextBytes(value);
-        try (Talk client = router.connect()) {
+        try (TestClient client = router.connect()) {
             long begin = System.nanoTime();
-            client.send(Talk.request(bytes("APPEND"), bytes("large"), value));
+            client.send(TestClient.request(bytes("APPEND"), bytes("large"), value));
             boolean right = client.readNumber() == value.length;
             long written = System.nanoTime();
             client.send("GET", "large");
@@ -168,7 +168,7 @@ public final class RouterLimits {
         long[] nanos = new long[ASKED];
         int refused = 0;
         String why = "";
-        try (Talk client = router.connect()) {
+        try (TestClient client = router.connect()) {
             for (int i = 0; i < ASKED; i++) {
                 long begin = System.nanoTime();
                 client.send("INCRBY", "count:" + i, "1");
@@ -192,8 +192,8 @@ public final class RouterLimits {
 
     /** Clients that ask for much and do not read. */
     private void slow(int count, int times, int kibibytes) throws IOException {
-        try (Talk client = router.connect()) {
-            client.send(Talk.request(bytes("APPEND"), bytes("big"), new byte[kibibytes << 10]));
+        try (TestClient client = router.connect()) {
+            client.send(TestClient.request(bytes("APPEND"), bytes("big"), new byte[kibibytes << 10]));
             if (client.readNumber() != kibibytes << 10) {
                 throw new IOException("the value was not written");
             }

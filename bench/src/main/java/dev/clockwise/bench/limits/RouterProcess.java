@@ -1,7 +1,7 @@
 package dev.clockwise.bench.limits;
 
 import dev.clockwise.testkit.ProcessMemory;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,8 +57,8 @@ final class RouterProcess implements AutoCloseable {
         return port;
     }
 
-    Talk connect() throws IOException {
-        return new Talk(port);
+    TestClient connect() throws IOException {
+        return new TestClient(port);
     }
 
     ProcessMemory memory() throws IOException {

@@ -5,7 +5,7 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.audit.OldValues;
+import dev.clockwise.inspect.OldValues;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;

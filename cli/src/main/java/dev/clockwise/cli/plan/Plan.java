@@ -8,7 +8,7 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.TrialKeys;
-import dev.clockwise.mover.audit.OldValues;
+import dev.clockwise.inspect.OldValues;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;

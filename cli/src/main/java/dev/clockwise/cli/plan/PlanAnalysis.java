@@ -11,7 +11,7 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.plan.PlanReport.Side;
-import dev.clockwise.mover.audit.OldValues;
+import dev.clockwise.inspect.OldValues;
 import dev.clockwise.placement.Arcs;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.clockwise.CopyMovement;
 import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
-import dev.clockwise.mover.audit.OldValues;
+import dev.clockwise.inspect.OldValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

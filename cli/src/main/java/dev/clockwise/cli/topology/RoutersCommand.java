@@ -4,7 +4,7 @@ import dev.clockwise.cli.options.NodeTrustOption;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.audit.Routers;
+import dev.clockwise.inspect.Routers;
 import dev.clockwise.topology.document.Revision;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -3,7 +3,7 @@ package dev.clockwise.cli.topology;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.audit.Routers;
+import dev.clockwise.inspect.Routers;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.util.Locale;

@@ -172,7 +172,7 @@ public final class UpCommand implements Callable<Integer> {
                 TopologySource source = source(inside);
                 RedisListener listener = RedisListener.start(source, options(at, loops));
                 Admin admin = admin(operators, listener, source)) {
-            listener.showNameplates();
+            listener.startPresence();
             PageAddress.tell(terminal, admin, open);
             tell(listener, admin, source, inside);
             try (Traffic client = traffic

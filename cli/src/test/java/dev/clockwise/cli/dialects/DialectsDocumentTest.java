@@ -20,7 +20,7 @@ class DialectsDocumentTest {
 
             The rules by which other systems place keys, each under the name that documents and command lines use.
             `clockwise dialects` lists them, and `clockwise dialects NAME` shows one. `DialectsDocumentTest` makes this page.
-            To add a dialect, follow [these three steps](../dialects/src/main/java/dev/clockwise/dialect/package-info.java).
+            To add a dialect, follow [these three steps](../library/dialects/src/main/java/dev/clockwise/dialect/package-info.java).
 
             A placement names its dialect where others have a type, as in `placement: { dialect: libmemcached-modula }`; see
             [the topology document](formats/topology-v1.md#dialects). Where a dialect asks for the order of nodes, those given by

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the log tells of files of TLS that are looked at again and again: each thing once. */
 class TlsFilesLogTest {
 
-    private static final Path FILES = Path.of("..", "server", "src", "test", "resources", "tls");
+    private static final Path FILES = Path.of("..", "redis", "server", "src", "test", "resources", "tls");
 
     @TempDir
     private Path folder;

@@ -2,7 +2,7 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +46,7 @@ final class Key {
     }
 
     /** No write on it can arrive any more. So one read tells what it holds, and clients may take it again. */
-    void settle(Talk owner) throws IOException {
+    void settle(TestClient owner) throws IOException {
         Action read = kind.read(name);
         assertThat(judge(read, owner.ask(read.lines().get(0)))).isEmpty();
         inDoubt = false;

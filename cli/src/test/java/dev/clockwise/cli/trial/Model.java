@@ -1,7 +1,7 @@
 package dev.clockwise.cli.trial;
 
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -124,7 +124,7 @@ final class Model {
 
     /** Writes the keys of one server. */
     void fill(RedisServer server, Predicate<String> owns) throws IOException {
-        try (Talk talk = Replies.connect(server.port())) {
+        try (TestClient talk = Replies.connect(server.port())) {
             for (List<Key> batch : batches(owns)) {
                 List<String> lines = new ArrayList<>();
                 batch.forEach(key -> key.items()
@@ -141,7 +141,7 @@ final class Model {
     /** Reads all of one server, while no client runs. Returns how it differs from the model. */
     List<String> differences(RedisServer server, Predicate<String> owns) throws IOException {
         List<String> wrongs = new ArrayList<>();
-        try (Talk talk = Replies.connect(server.port())) {
+        try (TestClient talk = Replies.connect(server.port())) {
             Set<String> others = new HashSet<>(Replies.flat(talk.ask("KEYS *")));
             for (List<Key> batch : batches(owns)) {
                 Replies.request(

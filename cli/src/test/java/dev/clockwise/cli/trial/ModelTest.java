@@ -3,7 +3,7 @@ package dev.clockwise.cli.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -94,7 +94,7 @@ class ModelTest {
     }
 
     private void send(String line) throws IOException {
-        try (Talk talk = server.connect()) {
+        try (TestClient talk = server.connect()) {
             assertThat(talk.ask(line)).doesNotStartWith("-");
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.FreePorts;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.store.Store;
 import java.io.IOException;
@@ -72,7 +72,7 @@ class MoveMeasures {
                 }
             }
             for (int port : ports) {
-                try (Talk talk = new Talk(port)) {
+                try (TestClient talk = new TestClient(port)) {
                     for (String write : FEW.writes(key -> true)) {
                         talk.ask(write);
                     }
@@ -259,8 +259,8 @@ class MoveMeasures {
                 "move | keys moved | took, s | writes a second meanwhile | longest wait, ms | errors");
         try (Stage stage = new Stage()) {
             stage.start("file", 1, MILLION);
-            for (Predicate<String> atGiver : List.of(stage.site.keysOf(0, 4), stage.site.movingKeys())) {
-                try (Probe load = stage.probe(0, MILLION.writes(atGiver), 30)) {
+            for (Predicate<String> atSource : List.of(stage.site.keysOf(0, 4), stage.site.movingKeys())) {
+                try (Probe load = stage.probe(0, MILLION.writes(atSource), 30)) {
                     warmUp();
                     Timing move = stage.move();
                     row(
@@ -294,7 +294,7 @@ class MoveMeasures {
                     .findFirst()
                     .orElseThrow();
             IntFunction<String> write = i -> "HSET " + hash + " field:" + i + " value-of-field-" + i;
-            Strings.send(stage.site.servers.get(0), fields, i -> Talk.request(Talk.words(write.apply(i))));
+            Strings.send(stage.site.servers.get(0), fields, i -> TestClient.request(TestClient.words(write.apply(i))));
             Probe staying = stage.probe(0, FEW.writes(moves.negate()), 1);
             Probe moving = stage.probe(0, FEW.writes(moves), 1);
             Probe big =
@@ -310,7 +310,7 @@ class MoveMeasures {
                         big.longestMillis(move),
                         staying.errors() + moving.errors() + big.errors());
             }
-            try (Talk talk = new Talk(stage.ports.get(0))) {
+            try (TestClient talk = new TestClient(stage.ports.get(0))) {
                 assertThat(talk.ask("HLEN " + hash)).isEqualTo(":" + fields + "\r\n");
             }
         }

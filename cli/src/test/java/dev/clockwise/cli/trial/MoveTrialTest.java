@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.testkit.FreePorts;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -230,11 +230,11 @@ class MoveTrialTest {
             runUntil(mover, SHORT_PATIENCE, step);
         }
         if (step == Step.COPY) {
-            int taker = size - 1;
-            long aim = site.keysAt(taker) + KEYS / 100;
+            int target = size - 1;
+            long aim = site.keysAt(target) + KEYS / 100;
             mover.tell("go");
             // On a slow machine the copy may end, or fail, before it is seen.
-            Program.until("the copy runs", () -> site.keysAt(taker) >= aim || mover.hasUnreadLines());
+            Program.until("the copy runs", () -> site.keysAt(target) >= aim || mover.hasUnreadLines());
         }
         return mover;
     }
@@ -304,7 +304,7 @@ class MoveTrialTest {
                     .filter(server -> site.keysOf(server, size).test(key.name))
                     .findFirst()
                     .orElseThrow();
-            try (Talk talk = site.servers.get(owner).connect()) {
+            try (TestClient talk = site.servers.get(owner).connect()) {
                 key.settle(talk);
             }
         }

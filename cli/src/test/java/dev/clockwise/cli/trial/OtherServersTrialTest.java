@@ -6,7 +6,7 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -39,7 +39,7 @@ class OtherServersTrialTest {
             site.startRouter("router", port, source, ", timeouts: { connect: 60s, reply: 60s }")
                     .program()
                     .awaitLine("serving");
-            Talk consumer = site.own(Replies.connect(port));
+            TestClient consumer = site.own(Replies.connect(port));
             consumer.ask("XGROUP CREATE jobs workers 0 MKSTREAM");
             consumer.ask("PEXPIREAT jobs " + FAR_FUTURE);
             model.mayRemain("jobs");
@@ -74,7 +74,7 @@ class OtherServersTrialTest {
     }
 
     /** The group must deliver exactly the new entry. Every second one stays pending. */
-    private void consume(Talk talk) throws IOException {
+    private void consume(TestClient talk) throws IOException {
         String id = ++delivered + "-1";
         talk.ask("XADD jobs " + id + " f v");
         assertThat(Replies.flat(talk.ask("XREADGROUP GROUP workers anna STREAMS jobs >")))

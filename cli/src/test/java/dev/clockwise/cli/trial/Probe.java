@@ -2,7 +2,7 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,7 +49,8 @@ final class Probe implements AutoCloseable {
         this.depth = depth;
         for (int from = 0; from + depth <= commands.size(); from += depth) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            commands.subList(from, from + depth).forEach(line -> bytes.writeBytes(Talk.request(Talk.words(line))));
+            commands.subList(from, from + depth)
+                    .forEach(line -> bytes.writeBytes(TestClient.request(TestClient.words(line))));
             requests.add(bytes.toByteArray());
         }
         socket = new Socket(InetAddress.getLoopbackAddress(), port);

@@ -2,7 +2,7 @@ package dev.clockwise.cli.trial;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,20 +15,20 @@ final class Replies {
     private Replies() {}
 
     /** A connection that outwaits every mishap. */
-    static Talk connect(int port) throws IOException {
+    static TestClient connect(int port) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        Talk talk = new Talk(socket);
+        TestClient talk = new TestClient(socket);
         socket.setSoTimeout((int) Program.PATIENCE.toMillis());
         return talk;
     }
 
-    static void request(Talk talk, List<String> lines) throws IOException {
+    static void request(TestClient talk, List<String> lines) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        lines.forEach(line -> bytes.writeBytes(Talk.request(Talk.words(line))));
+        lines.forEach(line -> bytes.writeBytes(TestClient.request(TestClient.words(line))));
         talk.send(bytes.toByteArray());
     }
 
-    static String next(Talk talk) throws IOException {
+    static String next(TestClient talk) throws IOException {
         return new String(talk.read(), UTF_8);
     }
 

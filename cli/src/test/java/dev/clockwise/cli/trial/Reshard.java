@@ -8,7 +8,7 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -119,7 +119,7 @@ final class Reshard {
     }
 
     private static String ask(int port, String line) throws IOException {
-        try (Talk talk = new Talk(port)) {
+        try (TestClient talk = new TestClient(port)) {
             String reply = talk.ask(line);
             assertThat(reply).doesNotStartWith("-");
             return reply;

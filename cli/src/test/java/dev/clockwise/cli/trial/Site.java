@@ -10,7 +10,7 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.Revision;
@@ -100,7 +100,7 @@ final class Site implements AutoCloseable {
     }
 
     long keysAt(int server) throws IOException {
-        try (Talk talk = servers.get(server).connect()) {
+        try (TestClient talk = servers.get(server).connect()) {
             String fence = talk.ask("EXISTS clockwise:fence");
             talk.send("DBSIZE");
             long all = talk.readNumber();

@@ -3,7 +3,7 @@ package dev.clockwise.cli.trial;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -41,13 +41,13 @@ record Strings(int count, int bytes) {
         List<String> names = names().filter(owns).toList();
         send(server, names.size(), i -> {
             random.nextBytes(value);
-            return Talk.request("SETNX".getBytes(UTF_8), names.get(i).getBytes(UTF_8), value);
+            return TestClient.request("SETNX".getBytes(UTF_8), names.get(i).getBytes(UTF_8), value);
         });
     }
 
     /** Sends so many requests, each of which must be answered with a number. */
     static void send(RedisServer server, int count, IntFunction<byte[]> request) throws IOException {
-        try (Talk talk = server.connect()) {
+        try (TestClient talk = server.connect()) {
             ByteArrayOutputStream batch = new ByteArrayOutputStream();
             for (int from = 0; from < count; from += BATCH) {
                 int to = Math.min(count, from + BATCH);

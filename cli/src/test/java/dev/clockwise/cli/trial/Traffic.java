@@ -1,6 +1,6 @@
 package dev.clockwise.cli.trial;
 
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
@@ -79,12 +79,12 @@ final class Traffic implements AutoCloseable {
         final AtomicLong goodTurns = new AtomicLong();
 
         /** Works until the traffic is over. After a failure it is called again with a new connection. */
-        abstract void work(Talk talk) throws IOException;
+        abstract void work(TestClient talk) throws IOException;
 
         @Override
         public void run() {
             while (!over) {
-                try (Talk talk = Replies.connect(port)) {
+                try (TestClient talk = Replies.connect(port)) {
                     work(talk);
                 } catch (SocketTimeoutException | RuntimeException e) {
                     wrongs.add(getClass().getSimpleName() + ": " + e);
@@ -109,7 +109,7 @@ final class Traffic implements AutoCloseable {
         }
 
         @Override
-        void work(Talk talk) throws IOException {
+        void work(TestClient talk) throws IOException {
             long due = System.nanoTime();
             while (!over) {
                 due = Math.max(due + turn(talk) * nanosACommand, System.nanoTime() - CATCH_UP_NANOS);
@@ -117,7 +117,7 @@ final class Traffic implements AutoCloseable {
             }
         }
 
-        private int turn(Talk talk) throws IOException {
+        private int turn(TestClient talk) throws IOException {
             List<Key> keys = Stream.generate(() -> model.take(random))
                     .limit(KEYS_A_PIPELINE)
                     .toList();
@@ -143,7 +143,7 @@ final class Traffic implements AutoCloseable {
         }
 
         /** False if the reply is an error. */
-        private boolean check(Talk talk, Sent sent) throws IOException {
+        private boolean check(TestClient talk, Sent sent) throws IOException {
             String reply = "";
             for (String line : sent.action().lines()) {
                 reply = Replies.next(talk);
@@ -156,14 +156,14 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    private record Waiter(Talk talk, String key) {}
+    private record Waiter(TestClient talk, String key) {}
 
     /** Keeps connections blocked in BLPOP, each on a new key. It wakes the one that has waited longest. */
     private final class Handover extends Client {
         private final Deque<Waiter> waiters = new ArrayDeque<>();
 
         @Override
-        void work(Talk pusher) throws IOException {
+        void work(TestClient pusher) throws IOException {
             try {
                 while (waiters.size() < WAITERS) {
                     block(Replies.connect(port));
@@ -183,12 +183,12 @@ final class Traffic implements AutoCloseable {
             }
         }
 
-        private void block(Talk talk) throws IOException {
+        private void block(TestClient talk) throws IOException {
             waiters.add(new Waiter(talk, "queue:" + model.newItem()));
             talk.send("BLPOP", waiters.getLast().key(), "0");
         }
 
-        private void wake(Talk pusher, Waiter waiter) throws IOException {
+        private void wake(TestClient pusher, Waiter waiter) throws IOException {
             expect("RPUSH " + waiter.key(), pusher.ask("RPUSH " + waiter.key() + " item"), List.of("1"));
             expect("BLPOP " + waiter.key(), Replies.next(waiter.talk()), List.of(waiter.key(), "item"));
         }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.testkit.Talk;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -53,7 +53,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     private static String ask(Topology topology, String id, String command) throws IOException {
-        try (Talk talk = new Talk(
+        try (TestClient talk = new TestClient(
                 URI.create(String.valueOf(topology.node(id).orElseThrow().address()))
                         .getPort())) {
             return talk.ask(command).strip();

@@ -1,0 +1,81 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.Nodes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a router serves at a node. It is the name of a connection, so {@code CLIENT LIST} shows it, and it goes when the
+ * router goes.
+ *
+ * @param router the name of the router's other connections
+ * @param serves the {@linkplain #role role} of this server, {@link #CHANGING} or {@link #UNTOLD}
+ * @param standInMillis how long keys live that the router writes at stand-ins; 0 if it does not reroute
+ * @param addresses a digest of the hosts and ports of all its nodes
+ * @param writesStore whether the router may publish a topology; null if that is unknown */
+public record Presence(
+        String router,
+        String serves,
+        long version,
+        long standInMillis,
+        String addresses,
+        @Nullable Boolean writesStore) {
+    public static final String CHANGING = "changing";
+
+    /** The router is connected, but it shows no plate. */
+    public static final String UNTOLD = "";
+
+    private static final Pattern NAME = Pattern.compile(
+            " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
+                    + "(?:,store:(\\w+))?|,version:(\\d{1,19}))? ");
+
+    /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
+    public static String role(Topology topology, Node node) {
+        return UUID.nameUUIDFromBytes(
+                        (topology.placementFingerprint() + " " + node.id()).getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    /** Passwords are left out: others can read the digest. */
+    public static String addresses(Topology topology) {
+        return Integer.toHexString(
+                topology.nodes().stream().map(Nodes::place).toList().hashCode());
+    }
+
+    /** The routers in a reply to {@code CLIENT LIST}. */
+    public static List<Presence> in(String clients) {
+        List<Presence> plates = new ArrayList<>();
+        Map<String, Long> silent = new LinkedHashMap<>();
+        for (Matcher name = NAME.matcher(clients); name.find(); ) {
+            if (name.group(2) != null) {
+                plates.add(new Presence(
+                        name.group(1),
+                        name.group(2),
+                        Long.parseUnsignedLong(name.group(3)),
+                        Long.parseLong(name.group(4)),
+                        name.group(5),
+                        name.group(6) == null ? null : name.group(6).equals("writes")));
+            } else if (!name.group(1).startsWith(Nodes.MOVER)) {
+                silent.merge(
+                        name.group(1), name.group(7) == null ? 0 : Long.parseUnsignedLong(name.group(7)), Math::max);
+            }
+        }
+        plates.forEach(plate -> silent.remove(plate.router()));
+        silent.forEach((router, version) -> plates.add(new Presence(router, UNTOLD, version, 0, "", null)));
+        return plates;
+    }
+
+    public String name() {
+        return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis + ",at:" + addresses
+                + (writesStore == null ? "" : writesStore ? ",store:writes" : ",store:reads");
+    }
+}

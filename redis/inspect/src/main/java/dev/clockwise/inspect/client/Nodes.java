@@ -1,0 +1,198 @@
+package dev.clockwise.inspect.client;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.LoopFlush;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.node.Role;
+import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The door to the router's connections, with their passwords, TLS and fence. Safe for any thread. */
+public final class Nodes implements AutoCloseable {
+    /** The key of the fence. */
+    public static final String FENCE = Fence.KEY;
+
+    /** How the names of connections begin that belong to no router. */
+    public static final String MOVER = Role.MOVER_NAME;
+
+    private final EventLoop loop;
+    private final BiFunction<Node, RedisProtocol, NodeConnection> connector;
+    private final Runnable afterClose;
+    private final List<NodeConnection> connections = new ArrayList<>();
+
+    private boolean closed;
+
+    Nodes(EventLoop loop, BiFunction<Node, RedisProtocol, NodeConnection> connector, Runnable afterClose) {
+        this.loop = loop;
+        this.connector = connector;
+        this.afterClose = afterClose;
+    }
+
+    /**
+     * Nodes for a mover that acts under one version. All lines are named with it. A node whose fence is above it lets no
+     * new line in.
+     *
+     * @param source is asked where a fence proves nothing
+     */
+    public static Nodes under(
+            long version, TopologySource source, Environment environment, UnaryOperator<NodeOptions> options) {
+        return under(version, source, environment, options, MOVER, () -> {});
+    }
+
+    private static Nodes under(
+            long version,
+            TopologySource source,
+            Environment environment,
+            UnaryOperator<NodeOptions> options,
+            String kind,
+            Runnable afterClose) {
+        EventLoop loop = environment.loops().get(0);
+        Dialer dialer = new Dialer(
+                environment,
+                loop,
+                new LoopFlush(loop),
+                options.apply(NodeOptions.of(kind + ProcessHandle.current().pid())),
+                new Dialer.Shared(source));
+        return new Nodes(
+                loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version), afterClose);
+    }
+
+    /**
+     * Nodes for a command, with an event loop of their own and without a store. Their names differ from those of a
+     * move, which have the process id right behind {@link #MOVER}.
+     *
+     * @throws IllegalArgumentException if a node has no Redis address
+     */
+    public static Nodes open(List<Node> nodes, long version, UnaryOperator<NodeOptions> options) {
+        nodes.forEach(NodeAddress::of);
+        TopologySource source =
+                new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
+        EventLoops loops = EventLoops.start("clockwise-mover", 1);
+        try {
+            return under(version, source, loops, options, MOVER + "visit-", loops::close);
+        } catch (RuntimeException e) {
+            loops.close();
+            throw e;
+        }
+    }
+
+    /** Whether a move was under way at the version of this fence. That shows that a mover has been at the server. */
+    public static boolean isFenceOfAMove(TopologySource source, long fence) {
+        return fence >= 0
+                && source.history(fence, fence).stream()
+                        .anyMatch(entry -> entry.revision().next().isPresent());
+    }
+
+    /** Host and port of a node; its id if it has no such address. */
+    public static String place(Node node) {
+        try {
+            return NodeAddress.of(node).toString();
+        } catch (IllegalArgumentException e) {
+            return node.id();
+        }
+    }
+
+    /** The event loop of all lines. */
+    public ScheduledExecutorService loop() {
+        return loop;
+    }
+
+    /** The clock of that loop. */
+    public long nanoTime() {
+        return loop.ticker().nanoTime();
+    }
+
+    /** Completes in the loop after so many nanoseconds. */
+    public CompletableFuture<Void> pause(long nanos) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        Future<?> unused = loop.schedule(() -> over.complete(null), nanos, TimeUnit.NANOSECONDS);
+        return over;
+    }
+
+    /** Begins work in the loop: at once, if this is the loop's thread. */
+    public <T> CompletableFuture<T> inLoop(Supplier<CompletableFuture<T>> work) {
+        return loop.inEventLoop()
+                ? work.get()
+                : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, loop);
+    }
+
+    /** A line that connects with its first command. */
+    public AsyncNodeClient line(Node node) {
+        return new AsyncNodeClient(this, node, () -> connect(node, RedisProtocol.RESP2));
+    }
+
+    /** A line that speaks RESP3. {@code pushes} and {@code lost} are called in the loop; {@code lost} also after a close. */
+    public AsyncNodeClient tracking(Node node, Consumer<Value> pushes, Runnable lost) {
+        PushListener listener = new PushListener() {
+            @Override
+            public boolean pushed(ByteBuf message) {
+                try {
+                    pushes.accept(ValueParser.parse(message));
+                    return false;
+                } finally {
+                    message.release();
+                }
+            }
+
+            @Override
+            public void over(String why) {
+                lost.run();
+            }
+        };
+        return new AsyncNodeClient(this, node, () -> {
+            NodeConnection connection = connect(node, RedisProtocol.RESP3);
+            connection.listen(listener);
+            return connection;
+        });
+    }
+
+    private NodeConnection connect(Node node, RedisProtocol protocol) {
+        NodeConnection connection = connector.apply(node, protocol);
+        connections.removeIf(each -> each.isClosed() && each.pending() == 0);
+        connections.add(connection);
+        if (closed) {
+            connection.abort();
+        }
+        return connection;
+    }
+
+    /** Ends all lines, also later ones. When the result is done, nothing is sent any more. */
+    public CompletableFuture<Void> abort() {
+        return inLoop(() -> {
+            closed = true;
+            List.copyOf(connections).forEach(NodeConnection::abort);
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
+    @Override
+    public void close() {
+        if (!loop.isShuttingDown()) {
+            CompletableFuture<?> unused = abort();
+        }
+        afterClose.run();
+    }
+}

@@ -1,0 +1,23 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.testkit.ModuleArchitecture;
+import java.util.List;
+
+/** The dependency rules of this module. */
+class ArchitectureTest extends ModuleArchitecture {
+
+    ArchitectureTest() {
+        super(
+                Routers.class,
+                List.of("dev.clockwise.inspect.client", "dev.clockwise.inspect"),
+                List.of(
+                        "dev.clockwise",
+                        "dev.clockwise.router..",
+                        "dev.clockwise.topology..",
+                        "dev.clockwise.wire.resp",
+                        "io.netty..",
+                        "java..",
+                        "org.jspecify.annotations",
+                        "org.slf4j"));
+    }
+}

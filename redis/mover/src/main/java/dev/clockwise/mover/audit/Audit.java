@@ -1,0 +1,195 @@
+package dev.clockwise.mover.audit;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A walk over the servers of a topology that finds stray keys: keys whose owner is another server. It holds its connections
+ * and the stray keys until it is closed. Its methods wait. Not safe for several threads.
+ */
+public final class Audit implements AutoCloseable {
+    /** So much memory holds stray keys. Further ones are only counted. */
+    private static final long MOST_BYTES = 128 << 20;
+
+    private static final int BYTES_BESIDE_A_KEY = 96;
+    private static final int EXAMPLES = 3;
+
+    private final Revision revision;
+    private final Placement placement;
+    private final Nodes nodes;
+    private final List<Server> servers = new ArrayList<>();
+    private final Map<String, Server> byNode = new HashMap<>();
+    private long room = MOST_BYTES;
+
+    /**
+     * What was found on one server.
+     *
+     * @param ids the nodes that are this server; usually one
+     * @param seen so many keys were looked at
+     * @param stray so many of them belong to another server
+     * @param onlyCopies so many stray keys were not found at their owner
+     * @param examples the first stray keys, escaped for people
+     * @param complete whether all keys were looked at
+     * @param problem why the server could not be read; else null
+     */
+    public record Count(
+            List<String> ids,
+            long seen,
+            long stray,
+            long onlyCopies,
+            List<String> examples,
+            boolean complete,
+            @Nullable String problem) {}
+
+    /** One Redis process. Several nodes may name it, even by different addresses. */
+    static final class Server {
+        final BlockingNodeClient visit;
+        final List<Node> nodes = new ArrayList<>();
+        final Set<Value.Text> strayKeys = new LinkedHashSet<>();
+
+        @Nullable
+        String problem;
+
+        private @Nullable String runId;
+        private long stray;
+        private long onlyCopies;
+
+        private Server(BlockingNodeClient visit) {
+            this.visit = visit;
+        }
+
+        boolean isActive() {
+            return nodes.stream().anyMatch(Node::isActive);
+        }
+
+        /** Does something with the server, unless it has failed before. */
+        private void attempt(Runnable work) {
+            try {
+                if (problem == null) {
+                    work.run();
+                }
+            } catch (MoveException e) {
+                problem = e.getMessage();
+            }
+        }
+
+        private Count count() {
+            List<String> examples = strayKeys.stream()
+                    .limit(EXAMPLES)
+                    .map(key -> Wording.key(key.bytes(), 0, key.bytes().length))
+                    .toList();
+            return new Count(
+                    nodes.stream().map(Node::id).toList(),
+                    visit.seen(),
+                    stray,
+                    onlyCopies,
+                    examples,
+                    visit.sawAll() && problem == null,
+                    problem);
+        }
+    }
+
+    private Audit(Revision revision, Placement placement, Nodes nodes) {
+        this.revision = revision;
+        this.placement = placement;
+        this.nodes = nodes;
+    }
+
+    /**
+     * Walks all nodes, drained ones too. It changes nothing.
+     *
+     * @param budget the walk leaves a server when it has seen so many keys there
+     * @param options changes how nodes are reached
+     * @throws IllegalArgumentException if a node has no Redis address
+     */
+    public static Audit walk(Revision revision, Placement placement, long budget, UnaryOperator<NodeOptions> options) {
+        Topology topology = placement.topology();
+        Audit audit = new Audit(revision, placement, Nodes.open(topology.nodes(), revision.version(), options));
+        try {
+            audit.identify();
+            audit.servers.forEach(server -> server.attempt(() -> audit.scan(server, budget)));
+            return audit;
+        } catch (RuntimeException e) {
+            audit.close();
+            throw e;
+        }
+    }
+
+    private void identify() {
+        List<Server> all = placement.topology().nodes().stream()
+                .map(node -> new Server(new BlockingNodeClient(nodes, node, Long.MAX_VALUE)))
+                .toList();
+        BlockingNodeClient.each(
+                all, server -> server.attempt(() -> server.runId = server.visit.field("server", "run_id")));
+        Map<String, Server> byRunId = new HashMap<>();
+        for (Server each : all) {
+            Server server = each.runId == null ? each : byRunId.computeIfAbsent(each.runId, any -> each);
+            if (server.nodes.isEmpty()) {
+                servers.add(server);
+            }
+            server.nodes.add(each.visit.node());
+            byNode.put(each.visit.node().id(), server);
+        }
+    }
+
+    private void scan(Server server, long budget) {
+        while (server.visit.hasKeys(budget)) {
+            Map<Server, List<byte[]>> byOwner = new HashMap<>();
+            for (byte[] key : server.visit.nextKeys()) {
+                Server owner = byNode.get(placement.owner(key).id());
+                if (owner != null && !owner.equals(server) && remember(server, key)) {
+                    byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(key);
+                }
+            }
+            byOwner.forEach((owner, keys) -> {
+                server.stray += keys.size();
+                server.onlyCopies += keys.size();
+                owner.attempt(() -> server.onlyCopies -= owner.visit.number(owner.visit.ask("EXISTS", keys)));
+            });
+        }
+    }
+
+    /** Tells whether the key is new. SCAN may give a key twice. */
+    private boolean remember(Server server, byte[] key) {
+        room -= key.length + BYTES_BESIDE_A_KEY;
+        Value.Text text = new Value.Text(key);
+        return room >= 0 ? server.strayKeys.add(text) : !server.strayKeys.contains(text);
+    }
+
+    /** What was found, in the order of the ids. */
+    public List<Count> counts() {
+        return servers.stream().map(Server::count).toList();
+    }
+
+    /**
+     * The removal of the stray keys that were found. It has not begun.
+     *
+     * @param unchanged tells whether the topology is still the one of this audit; asked before each batch
+     * @param trusted whether to go on where no router confirms the topology. A router that contradicts always stops it.
+     */
+    public Removal removal(BooleanSupplier unchanged, boolean trusted) {
+        return new Removal(revision, servers, unchanged, trusted);
+    }
+
+    @Override
+    public void close() {
+        nodes.close();
+    }
+}

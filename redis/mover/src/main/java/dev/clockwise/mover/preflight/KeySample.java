@@ -1,0 +1,117 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A look at the first keys of a server. To look at all would take about as long as the move. So the walk goes further only
+ * if small keys do not explain the server's memory: then there are big ones.
+ */
+final class KeySample {
+
+    private static final int USUAL = 1_000;
+    private static final int SEARCH = 1_000_000;
+    private static final long UNEXPLAINED_BYTES = 8 << 20;
+
+    private final BlockingNodeClient visit;
+    private final MovingKeys moving;
+    private final String server;
+    private final long total;
+
+    /** The keys seen that leave, by the server that takes them. */
+    private final Map<String, Long> leaving = new HashMap<>();
+
+    private final List<BigKey> big = new ArrayList<>();
+    private long inTheWay;
+    private double smallBytes;
+
+    /** Nothing is asked yet. The server has {@code total} keys. */
+    KeySample(BlockingNodeClient visit, MovingKeys moving, long total) {
+        this.visit = visit;
+        this.moving = moving;
+        this.server = MovingKeys.server(visit.node());
+        this.total = total;
+    }
+
+    /** Walks. The server's keys take {@code bytes} of memory. */
+    void take(long bytes, boolean allKeys) {
+        List<byte[]> first = visit.nextKeys();
+        smallBytes = visit.await("MEMORY", sizes(first)).stream()
+                .mapToLong(size -> size instanceof Value.Number number ? number.number() : 0)
+                .filter(size -> size <= BigKey.BYTES)
+                .average()
+                .orElse(0);
+        count(first);
+        boolean unexplained = bytes - smallBytes * total > Math.max(UNEXPLAINED_BYTES, bytes / 10);
+        while (visit.hasKeys(allKeys ? Long.MAX_VALUE : unexplained ? SEARCH : USUAL)) {
+            count(visit.nextKeys());
+        }
+    }
+
+    private CompletableFuture<List<Value>> sizes(List<byte[]> keys) {
+        List<CompletableFuture<Value>> sizes = keys.stream()
+                .map(key -> visit.line().ask(List.of("MEMORY", "USAGE"), List.of(key)))
+                .toList();
+        return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> sizes.stream().map(CompletableFuture::join).toList());
+    }
+
+    private void count(List<byte[]> keys) {
+        List<byte[]> going = new ArrayList<>();
+        for (byte[] key : keys) {
+            boolean owned = moving.fromServer(key).equals(server);
+            String target = moving.toServer(key);
+            if (owned && !target.equals(server)) {
+                leaving.merge(target, 1L, Long::sum);
+                going.add(key);
+            } else if (!owned && target.equals(server)) {
+                inTheWay++;
+            }
+        }
+        big.addAll(visit.await("EVAL", BigKey.among(visit.line(), going)));
+    }
+
+    /** Whether all keys were seen. Else the figures are estimates. */
+    boolean isWhole() {
+        return visit.sawAll();
+    }
+
+    /** The big keys seen that leave. */
+    List<BigKey> big() {
+        return big;
+    }
+
+    /** So many keys lie here already, although the server is yet to gain them. */
+    long inTheWay() {
+        return scaled(inTheWay);
+    }
+
+    long bytesInTheWay() {
+        return Math.round(inTheWay() * smallBytes);
+    }
+
+    long keysTo(Node target) {
+        return scaled(leaving.getOrDefault(MovingKeys.server(target), 0L));
+    }
+
+    long bytesTo(Node target) {
+        String there = MovingKeys.server(target);
+        return Math.round(keysTo(target) * smallBytes)
+                + big.stream()
+                        .filter(key -> moving.toServer(key.key()).equals(there))
+                        .mapToLong(BigKey::bytes)
+                        .sum();
+    }
+
+    private long scaled(long seen) {
+        return isWhole() || seen == 0 ? seen : Math.round((double) seen * total / visit.seen());
+    }
+}

@@ -1,0 +1,52 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.router.route.Notifications;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The commands of a move that a server forbids. They are queued in a transaction that is discarded, so none runs.
+ *
+ * @param known false if the server refuses the transaction
+ * @param missing the forbidden commands that every move needs
+ * @param maySave whether it allows {@code BGSAVE}
+ * @param mayAnnounce whether it allows the announcement of the switch
+ */
+record Rights(boolean known, List<String> missing, boolean maySave, boolean mayAnnounce) {
+
+    private static final String ALL = """
+            CLIENT LIST, CLIENT KILL ID 0, CLIENT UNBLOCK 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
+            TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
+    private static final String TARGETS = ALL + ", MSET k v, RESTORE k 0 v";
+
+    static Rights of(BlockingNodeClient visit, boolean takes) {
+        try {
+            visit.ask("MULTI");
+        } catch (MoveException noTransactions) {
+            return new Rights(false, List.of(), true, true);
+        }
+        Map<String, CompletableFuture<String>> answers = new LinkedHashMap<>();
+        for (String command : (takes ? TARGETS : ALL).split(",\\s", -1)) {
+            answers.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(visit, command));
+        }
+        CompletableFuture<String> save = queue(visit, "BGSAVE");
+        CompletableFuture<String> announce = queue(visit, "PUBLISH " + Notifications.SWITCH_CHANNEL + " 0");
+        CompletableFuture<String> listen = queue(visit, "SUBSCRIBE " + Notifications.SWITCH_CHANNEL);
+        visit.ask("DISCARD");
+        answers.values().removeIf(answer -> !answer.join().matches(".*(no permissions to run|unknown command).*"));
+        return new Rights(
+                true, List.copyOf(answers.keySet()), isAllowed(save), isAllowed(announce) && isAllowed(listen));
+    }
+
+    private static CompletableFuture<String> queue(BlockingNodeClient visit, String command) {
+        return visit.line().ask(command.split(" ", -1)).handle((queued, problem) -> String.valueOf(problem));
+    }
+
+    private static boolean isAllowed(CompletableFuture<String> answer) {
+        return !answer.join().matches(".*(NOPERM|unknown command).*");
+    }
+}

@@ -1,0 +1,130 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.Revision;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one server says before a move.
+ *
+ * @param fields those of {@code INFO}
+ * @param saves whether it writes its keys to disk; null if it does not tell
+ * @param rights the commands of a move that it refuses
+ * @param strangers the addresses of clients that use keys and are no routers
+ */
+record Survey(
+        Node node,
+        Map<String, String> fields,
+        @Nullable Boolean saves,
+        Rights rights,
+        List<Routers.Seen> routers,
+        List<String> strangers,
+        KeySample keys) {
+
+    private static final Pattern CLIENT =
+            Pattern.compile(" addr=(\\S+) .* name=(\\S*) .* flags=(\\S+) .* cmd=([^ |]+)");
+    private static final Pattern OURS = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
+    private static final Pattern NO_KEYS = Pattern.compile(BlockingNodeClient.NO_KEYS);
+
+    static Survey of(BlockingNodeClient visit, Revision present, MovingKeys moving, boolean takes, boolean allKeys) {
+        Map<String, String> fields = visit.await("INFO", visit.line().fields("default"));
+        Rights rights = Rights.of(visit, takes);
+        KeySample keys = new KeySample(visit, moving, number(fields, "db0"));
+        String clients = "";
+        if (rights.missing().isEmpty() && number(fields, "cluster_enabled") == 0) {
+            clients = visit.clients();
+            keys.take(number(fields, "used_memory_dataset"), allKeys);
+        }
+        return new Survey(
+                visit.node(),
+                fields,
+                saves(visit, fields),
+                rights,
+                List.copyOf(Routers.in(clients, visit.node(), present).values()),
+                strangers(clients),
+                keys);
+    }
+
+    private static @Nullable Boolean saves(BlockingNodeClient visit, Map<String, String> fields) {
+        try {
+            return number(fields, "aof_enabled") == 1
+                    || visit.ask("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
+        } catch (MoveException managedServer) {
+            return null;
+        }
+    }
+
+    private static List<String> strangers(String clients) {
+        return CLIENT.matcher(clients)
+                .results()
+                .filter(client -> !OURS.matcher(client.group(2)).matches())
+                .filter(client -> !client.group(3).matches(".*[SM].*")) // replication
+                .filter(client -> !NO_KEYS.matcher(client.group(4)).matches())
+                .map(client -> client.group(1) + " (" + client.group(4) + ")")
+                .toList();
+    }
+
+    /** The first number in a field; 0 if there is none. */
+    long number(String field) {
+        return number(fields, field);
+    }
+
+    private static long number(Map<String, String> fields, String field) {
+        Matcher digits = Pattern.compile("[0-9]{1,18}").matcher(fields.getOrDefault(field, ""));
+        return digits.find() ? Long.parseLong(digits.group()) : 0;
+    }
+
+    String text(String field) {
+        return fields.getOrDefault(field, "");
+    }
+
+    /** Whether it writes its keys to disk, or does not tell. */
+    boolean maySave() {
+        return saves == null || saves;
+    }
+
+    boolean evicts() {
+        return number("maxmemory") > 0 && !text("maxmemory_policy").equals("noeviction");
+    }
+
+    /** Whether it may evict any key, also one that never expires. */
+    boolean isCache() {
+        return evicts() && text("maxmemory_policy").startsWith("allkeys-");
+    }
+
+    String version() {
+        return fields.containsKey("valkey_version")
+                ? "Valkey " + text("valkey_version")
+                : "Redis " + text("redis_version");
+    }
+
+    /** Whether it surely reads the other's {@code DUMP}. Valkey calls itself Redis 7.2, and has its own format from 9 on. */
+    boolean reads(Survey other) {
+        long valkey = other.number("valkey_version");
+        return release() >= other.release() && (valkey < 9 || number("valkey_version") >= valkey);
+    }
+
+    /** 602 for Redis 6.2. */
+    int release() {
+        Matcher version = Pattern.compile("([0-9]{1,3})\\.([0-9]{1,3})").matcher(text("redis_version"));
+        return version.find() ? 100 * Integer.parseInt(version.group(1)) + Integer.parseInt(version.group(2)) : 0;
+    }
+
+    @Override
+    public String toString() {
+        return name(node);
+    }
+
+    static String name(Node node) {
+        return "node " + node.quotedId() + " at " + Nodes.place(node);
+    }
+}

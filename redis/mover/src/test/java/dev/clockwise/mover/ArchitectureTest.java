@@ -1,0 +1,44 @@
+package dev.clockwise.mover;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import dev.clockwise.mover.audit.Audit;
+import dev.clockwise.testkit.ModuleArchitecture;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The rules of construction of the mover. */
+class ArchitectureTest extends ModuleArchitecture {
+    ArchitectureTest() {
+        super(
+                Audit.class,
+                List.of(
+                        "dev.clockwise.mover.copy",
+                        "dev.clockwise.mover.audit",
+                        "dev.clockwise.mover.preflight",
+                        "dev.clockwise.mover.move"),
+                List.of(
+                        "dev.clockwise",
+                        "dev.clockwise.inspect..",
+                        "dev.clockwise.router..",
+                        "dev.clockwise.topology..",
+                        "dev.clockwise.wire.resp",
+                        "io.netty..",
+                        "java.lang..",
+                        "java.nio.charset",
+                        "java.time..",
+                        "java.util..",
+                        "org.jspecify.annotations",
+                        "org.slf4j"));
+    }
+
+    @Test
+    void itReachesNodesOnlyThroughTheNodeClients() {
+        noClasses()
+                .should()
+                .accessClassesThat()
+                .haveNameMatching(
+                        ".*\\.(NodeConnection|Dialer|Fleet|FleetLoop|InternalCommand)|io\\.netty\\.buffer\\..*")
+                .check(classes);
+    }
+}

@@ -1,0 +1,242 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.Words.command;
+import static dev.clockwise.mover.copy.Words.word;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CopierTest extends TwoServers {
+    CopierTest() throws IOException, InterruptedException {}
+
+    @Test
+    void copiesAllTypesBinaryKeysAndExpiry() throws IOException {
+        allTypes("", 10);
+        allTypes("medium", 600);
+        times(1_000, "SET k# #");
+        atSource.ask(command("MSET", new byte[] {-1, 0, '\r', '\n'}, new byte[] {0, -2}, "", ""));
+        run(atSource, "EXPIRE string 9000; EXPIRE hash 9000");
+        copier.copy().join();
+        Comparison comparison = copier.compare().join();
+        assertThat(List.of(
+                        comparison.atSource(),
+                        comparison.atTarget(),
+                        copier.progress().keys(),
+                        copier.progress().expectedKeys()))
+                .containsOnly(1_014L);
+        assertThat(copier.progress().latest()).isZero();
+        assertEqualServers("stream", "mediumstream");
+        for (String key : List.of("string", "hash")) {
+            assertThat(number(atTarget, "TTL " + key)).isBetween(8_000L, 9_010L);
+            if (RedisServer.version().isAtLeast(7, 0)) {
+                assertThat(number(atTarget, "PEXPIRETIME " + key)).isEqualTo(number(atSource, "PEXPIRETIME " + key));
+            }
+        }
+    }
+
+    @Test
+    void theLastCopyHasEachChange() throws IOException {
+        allTypes("", 10);
+        run(atSource, "EXPIRE zset 9000");
+        copier.copy().join();
+        run(atSource, "APPEND string x; DEL set; RENAME hash list; PERSIST zset; SET new 1; EXPIRE stream 9000");
+        assertThat(copier.finish().join()).isTrue();
+        assertEqualServers();
+        assertThat(Sweep.remove(
+                                nodes,
+                                nodes.line(from),
+                                copier.keysAt(from).orElseThrow(),
+                                key -> true,
+                                Throttle.DEFAULT,
+                                count -> {})
+                        .join())
+                .isEqualTo(5);
+        assertThat(number(atSource, "DBSIZE")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 2_100})
+    void changesOfGroupsArriveThoughTrackingDoesNotNameThem(int entries) throws IOException {
+        times(entries, "XADD s #-1 f #");
+        copier.copy().join();
+        for (String change : List.of(
+                "XGROUP CREATE s g 0",
+                "XREADGROUP GROUP g anna COUNT 5 STREAMS s >",
+                "XACK s g 1-1",
+                "XCLAIM s g bob 0 2-1",
+                "XAUTOCLAIM s g carl 0 4",
+                "XGROUP DELCONSUMER s g bob",
+                "XSETID s 9999-0")) {
+            run(atSource, change);
+            assertThat(copier.finish().join()).isTrue();
+            assertEqualServers("s");
+        }
+    }
+
+    @Test
+    void twoServersExchangeKeysAndLeaveStraysAndFencesAlone() throws IOException {
+        MovingKeys moving = MovingKeys.of(
+                Topology.of(from, to), Topology.of(from.withAddress(to.address()), to.withAddress(from.address())));
+        Copier both = new Copier(nodes, moving, List.of(from, to), List.of(from, to), Throttle.DEFAULT);
+        run(atSource, "SET clockwise:fence 0");
+        run(atTarget, "SET clockwise:fence 1");
+        for (int i = 0; i < 50; i++) {
+            run(atSource, "SET k" + i + " s");
+            run(atTarget, "SET k" + i + " t");
+        }
+        both.copy().join();
+        assertThat(both.compare().join().atTarget()).isEqualTo(50);
+        assertThat(both.finish().join()).isTrue();
+        for (int i = 0; i < 50; i++) {
+            assertThat(atTarget.ask("GET k" + i))
+                    .isEqualTo(atSource.ask("GET k" + i))
+                    .contains(moving.from(word("k" + i)).id());
+        }
+        assertThat(Sweep.remove(nodes, nodes.line(from), key -> key.length > 2, Throttle.DEFAULT, count -> {})
+                        .join())
+                .isEqualTo(40);
+        assertThat(atSource.ask("GET clockwise:fence")).endsWith("0\r\n");
+        assertThat(atTarget.ask("GET clockwise:fence")).endsWith("1\r\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,FLUSHALL", "false,FLUSHALL", "true,CLIENT KILL TYPE normal", "false,CLIENT KILL TYPE normal"})
+    void aFlushOrALostLineIsADoubt(boolean ofSource, String accident) throws IOException {
+        run(atSource, "SET a 1");
+        copier.copy().join();
+        run(ofSource ? atSource : atTarget, accident);
+        assertThat(failure(copier.finish()).isRetryable()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"noeviction,out of memory", "allkeys-lru,has evicted"})
+    void aFullTargetEndsTheCopy(String policy, String message) throws IOException {
+        overfill(policy);
+        assertThat(failure(copier.copy())).hasMessageContaining(message).matches(stop -> !stop.isRetryable());
+    }
+
+    @Test
+    void aCacheMayEvictAndThatIsTold() throws IOException {
+        overfill("allkeys-lru");
+        run(atSource, "CONFIG SET maxmemory 1gb; CONFIG SET maxmemory-policy allkeys-lru");
+        copier.copy().join();
+        assertThat(copier.compare().join().atTarget()).isLessThan(1_000);
+        assertThat(copier.progress().evicted()).isPositive();
+    }
+
+    @Test
+    void aSourceThatKeepsSomeKeysForEverIsNoCache() throws IOException {
+        overfill("allkeys-lru");
+        run(atSource, "CONFIG SET maxmemory 1gb; CONFIG SET maxmemory-policy volatile-lru");
+        assertThat(failure(copier.copy())).hasMessageContaining("has evicted");
+    }
+
+    private void overfill(String policy) throws IOException {
+        times(1_000, "SETRANGE k# 12000 x");
+        run(atTarget, "CONFIG SET maxmemory 8mb; CONFIG SET maxmemory-policy " + policy);
+    }
+
+    @Test
+    void idleLinesAreKeptAlive() {
+        copier.copy().join();
+        for (TestClient talk : List.of(atSource, atTarget)) {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> talk.ask("CLIENT LIST").split("cmd=ping", -1).length == 3);
+        }
+    }
+
+    @Test
+    void namesTakeBoundedMemory() throws IOException {
+        times(5_000, "SET k# #");
+        Copier small = copier(Throttle.DEFAULT, 200_000);
+        small.copy().join();
+        assertThat(small.compare().join().atSource()).isBetween(4_000L, 6_000L);
+        assertEqualServers();
+        assertThat(small.keysAt(from)).isEmpty();
+        times(5_000, "INCR k#");
+        assertThat(failure(small.finish())).hasMessageContaining("more memory");
+    }
+
+    @Test
+    void aThrottledCopyTellsItsTimeAndWritesNothingAfterItsClose() throws IOException {
+        times(10_000, "SET k# #");
+        Copier slow = copier(new Throttle(Duration.ofMillis(1), 20, 0), Long.MAX_VALUE);
+        CompletableFuture<Void> copying = slow.copy();
+        await().forever().until(() -> slow.progress().keys() > 0 || copying.isDone());
+        Copied progress = slow.progress();
+        slow.close();
+        assertThat(failure(copying)).hasMessageContaining("stopped");
+        assertThat(progress.expectedKeys()).isEqualTo(10_000);
+        assertThat(progress.soonest()).isBetween(Duration.ofMinutes(1), progress.latest());
+        assertThat(number(atTarget, "DBSIZE")).isLessThan(10_000);
+    }
+
+    @Test
+    void batchesFollowThePingWithinLimits() {
+        BatchSizer budget = new BatchSizer(
+                nodes, new Server(nodes.line(from), new Halt()), new Throttle(Duration.ofNanos(300_000), 0, 0));
+        budget.tookAlone(5_000_000);
+        IntStream.range(0, 50).forEach(turn -> budget.tookBehindBatch(5_400_000));
+        assertThat(budget.size()).isEqualTo(150);
+        IntStream.range(0, 50).forEach(turn -> budget.tookBehindBatch(5_200_000));
+        assertThat(budget.size()).isEqualTo(900);
+    }
+
+    @Test
+    void anExpiryFollowsTheClockOfTheTarget() {
+        assertThat(new ClockGap(-3, 2).ahead()).isZero();
+        Reading reading = new Reading(new Key(word("k")), "string", 100_000, word("v"), null, null);
+        assertThat(Target.commands(List.of(reading), new ClockGap(-60_002, -60_000).ahead())
+                        .get(0))
+                .isDeepEqualTo(command("SET", "k", "v", "PXAT", 40_000));
+    }
+
+    @Test
+    void errorsTellWhichServerOfANodeIsMeant() throws IOException {
+        Node next = from.withAddress(to.address());
+        MovingKeys moving = MovingKeys.of(Topology.of(from), Topology.of(next));
+        Copier replacing = new Copier(nodes, moving, List.of(from), List.of(next), Throttle.DEFAULT);
+        String oldServer = "node \"s\" (127.0.0.1:" + source.port() + ")";
+        String newServer = "node \"s\" (127.0.0.1:" + target.port() + ")";
+        run(atSource, "SADD k 1");
+        replacing.copy().join();
+        run(atTarget, "DEL k");
+        assertThat(failure(replacing.compare())).hasMessageContainingAll("from " + oldServer, "at " + newServer);
+        assertThat(failure(new Server(nodes.line(next), new Halt()).ask("RESTORE")))
+                .hasMessageContaining("RESTORE failed at " + newServer);
+        assertThat(failure(nodes.line(next).ask("RESTORE"))).hasMessageContaining("RESTORE failed at " + newServer);
+    }
+
+    @Test
+    void theLatestExpiryIsNotLost() throws IOException {
+        run(atSource, "SET k v PXAT " + Long.MAX_VALUE);
+        copier.copy().join();
+        copier.compare().join();
+        assertThat(number(atTarget, "PTTL k")).isGreaterThan(1L << 60);
+    }
+
+    /** Subscribers hear only the owner. If the copy expired first and the original after the switch, they would hear nothing. */
+    @Test
+    void anOverdueKeyExpiresAtItsSourceBeforeTheSwitch() throws IOException {
+        run(atSource, "DEBUG SET-ACTIVE-EXPIRE 0; SET session v PX 1500; SET other v EX 1000");
+        copier.copy().join();
+        copier.catchUp().join();
+        await().until(() -> number(atTarget, "EXISTS session") == 0);
+        assertThat(copier.finish().join()).isTrue();
+        assertThat(atSource.ask("INFO stats")).contains("expired_keys:1\r");
+    }
+}

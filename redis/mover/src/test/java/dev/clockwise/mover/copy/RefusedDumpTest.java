@@ -1,0 +1,83 @@
+package dev.clockwise.mover.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.local.RedisBinary;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The target is Redis 6.2, so it refuses the DUMP of the source. */
+class RefusedDumpTest extends TwoServers {
+
+    RefusedDumpTest() throws IOException, InterruptedException {
+        super(RedisBinary.bundled());
+    }
+
+    @BeforeEach
+    void needsANewerSource() {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 3000})
+    void theCoreTypesAreCopiedByElements(int elements) throws IOException {
+        allTypes("", elements);
+        run(
+                atSource,
+                "PEXPIRE list 1000000; XDEL stream 2-1; ZADD zset -inf low 1e-320 tiny; XGROUP CREATE empty g $ MKSTREAM");
+        copier.copy().join();
+        copier.compare().join();
+        run(atSource, "HDEL hash f1; LPOP list; SREM set m1; XACK stream g 1-1; XGROUP CREATECONSUMER stream g ben");
+        copier.catchUp().join();
+        copier.copyBig(copier.restless()).join();
+        assertThat(copier.finish().join()).isTrue();
+
+        for (String read : List.of(
+                "DBSIZE",
+                "GET string",
+                "HLEN hash",
+                "HMGET hash f1 f2 f10",
+                "SORT set ALPHA",
+                "LRANGE list 0 -1",
+                "ZRANGE zset 0 -1",
+                "ZCOUNT zset 1e-320 2.1",
+                "XRANGE stream - +",
+                "XPENDING stream g",
+                "XGROUP CREATECONSUMER stream g ben",
+                "XREADGROUP GROUP g ben COUNT 1 STREAMS stream >",
+                "XPENDING empty g")) {
+            assertThat(atTarget.ask(read)).as(read).doesNotStartWith("-").isEqualTo(atSource.ask(read));
+        }
+        assertThat(number(atTarget, "PTTL list")).isBetween(1L, 1_000_000L);
+    }
+
+    @Test
+    void theFirstRefusalMayComeInTheLastCopy() throws IOException {
+        copier.copy().join();
+        run(atSource, "HSET late f v");
+        assertThat(copier.finish().join()).isTrue();
+        assertThat(atTarget.ask("HGET late f")).contains("v");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HSET k f v; HEXPIRE k 1000 FIELDS 1 f, fields that expire",
+        "XADD k IDMP p i * f v, stream",
+        "ARSET k 0 v, array"
+    })
+    void whatCannotBeCarriedIsRefusedByName(String commands, String what) throws IOException {
+        for (String command : commands.split("; ", -1)) {
+            atSource.send(TestClient.request(TestClient.words(command)));
+            assumeTrue(atSource.read()[0] != '-', "the source is too old for " + command);
+        }
+        assertThat(failure(copier.copy())).hasMessageContainingAll("the key \"k\"", what, "node \"t\"");
+    }
+}

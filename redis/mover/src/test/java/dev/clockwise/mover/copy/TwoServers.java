@@ -1,0 +1,131 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.mover.copy.Words.command;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.local.RedisBinary;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+
+/** Tests on two real servers. All keys move from the first to the second, unless a test says otherwise. */
+@Tag("every-redis")
+abstract class TwoServers {
+    /** Reads a key in a form that is equal for equal values. It shares no code with the copier. */
+    private static final String CONTENT = """
+            local key = KEYS[1]
+            local all = {redis.call('TYPE', key).ok}
+            if all[1] == 'stream' then
+              local stream = redis.call('XINFO', 'STREAM', key)
+              stream[4], stream[6] = 0, 0
+              all = {stream, redis.call('XINFO', 'GROUPS', key)}
+              for _, group in ipairs(all[2]) do
+                for _, p in ipairs(redis.call('XPENDING', key, group[2], '-', '+', 100000)) do
+                  all[#all + 1] = p[1] .. p[2] .. p[4]
+                end
+              end
+            end
+            return all
+            """;
+
+    final RedisServer source = RedisServer.start("--enable-debug-command", "yes");
+    final TestClient atSource = source.connect();
+    final Node from = Node.of("s").withAddress("127.0.0.1:" + source.port());
+    final RedisServer target;
+    final TestClient atTarget;
+    final Node to;
+    final Nodes nodes;
+    final Copier copier;
+
+    TwoServers() throws IOException, InterruptedException {
+        this(RedisServer.version());
+    }
+
+    TwoServers(RedisBinary binaryOfTarget) throws IOException, InterruptedException {
+        target = RedisServer.start(binaryOfTarget, "--enable-debug-command", "yes");
+        atTarget = target.connect();
+        to = Node.of("t").withAddress("127.0.0.1:" + target.port());
+        nodes = Nodes.open(
+                List.of(from, to),
+                1,
+                options -> options.withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1)));
+        copier = copier(Throttle.DEFAULT, Long.MAX_VALUE);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.close();
+        atSource.close();
+        atTarget.close();
+        source.close();
+        target.close();
+    }
+
+    final Copier copier(Throttle throttle, long memory) {
+        return new Copier(
+                nodes, MovingKeys.of(Topology.of(from), Topology.of(to)), List.of(from), List.of(to), throttle, memory);
+    }
+
+    /** Runs commands that are parted by semicolons. */
+    static void run(TestClient talk, String commands) throws IOException {
+        for (String each : commands.split("; ", -1)) {
+            assertThat(talk.ask(each)).as(each).doesNotStartWith("-");
+        }
+    }
+
+    /** Runs a command at the source so many times. Each # in it is the number of the turn, from 1. */
+    final void times(int count, String line) throws IOException {
+        String words = "'" + line.replace(" ", "','").replace("#", "'..i..'") + "'";
+        atSource.send("EVAL", "for i = 1, " + count + " do redis.call(" + words + ") end return 1", "0");
+        assertThat(atSource.readNumber()).isOne();
+    }
+
+    /** One key of each type, named like the type with a prefix. */
+    final void allTypes(String prefix, int elements) throws IOException {
+        times(elements, "APPEND " + prefix + "string #" + "x".repeat(100));
+        times(elements, "HSET " + prefix + "hash f# #");
+        times(elements, "SADD " + prefix + "set m#");
+        times(elements, "ZADD " + prefix + "zset #.1 m#");
+        times(elements, "RPUSH " + prefix + "list #");
+        times(elements, "XADD " + prefix + "stream #-1 f #");
+        run(
+                atSource,
+                "XGROUP CREATE " + prefix + "stream g 0; XREADGROUP GROUP g anna COUNT " + elements / 2 + " STREAMS "
+                        + prefix + "stream >");
+    }
+
+    /** The servers' own digest covers names, values, and whether a key expires. It leaves the groups of streams out. */
+    final void assertEqualServers(String... streams) throws IOException {
+        assertThat(atTarget.ask("DBSIZE")).isEqualTo(atSource.ask("DBSIZE"));
+        assertThat(atTarget.ask("DEBUG DIGEST")).startsWith("+").isEqualTo(atSource.ask("DEBUG DIGEST"));
+        for (String stream : streams) {
+            byte[][] read = command("EVAL", CONTENT, 1, stream);
+            assertThat(new String(atTarget.ask(read), UTF_8))
+                    .startsWith("*")
+                    .isEqualTo(new String(atSource.ask(read), UTF_8));
+        }
+    }
+
+    static long number(TestClient talk, String line) throws IOException {
+        talk.send(line.split(" ", -1));
+        return talk.readNumber();
+    }
+
+    static MoveException failure(CompletableFuture<?> step) {
+        Throwable problem = step.handle((result, thrown) -> thrown).join();
+        assertThat(problem).hasCauseInstanceOf(MoveException.class);
+        return (MoveException) Objects.requireNonNull(problem.getCause());
+    }
+}

@@ -1,0 +1,138 @@
+package dev.clockwise.mover.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keyspace notifications come only from a key's current owner. Node b joins node a. */
+class NotificationsTest extends OnTwoServers {
+
+    private TestClient client;
+    private TestClient listener;
+    private String moves;
+    private String stays;
+
+    @BeforeEach
+    void start() throws Exception {
+        first.ask("CONFIG SET notify-keyspace-events KEA");
+        second.ask("CONFIG SET notify-keyspace-events KEA");
+        route(firstPort);
+        client = client();
+        listener = client();
+        moves = keyOf("b");
+        stays = keyOf("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"PSUBSCRIBE *", "PSUBSCRIBE __key*@0__:*", "SUBSCRIBE __keyevent@0__:del __keyevent@0__:set"})
+    void aMoveCausesNone(String subscription) throws Exception {
+        for (int i = 0; i < 100; i++) {
+            client.ask((i % 2 == 0 ? "SET k" : "SADD k") + i + " v");
+        }
+        listener.ask(subscription);
+        try (TopologySource source = TopologySource.open(fleet.file());
+                Mover mover = Mover.open(source, MoveOptions.of("move").withPatience(Duration.ofSeconds(10)))) {
+            Outcome outcome = mover.move(fleet.topology(), fleet.topology().plus(TestFleet.node('b', secondPort)));
+            assertThat(outcome.problem()).isNull();
+            assertThat(outcome.removed()).isPositive();
+        }
+        assertThat(eventsUntilNow()).isEmpty();
+    }
+
+    /** Other routers have switched, and the mover deletes already. */
+    @Test
+    void aRouterThatHearsLateOfTheSwitchLosesNoneAndInventsNone() throws Exception {
+        listener.ask("PSUBSCRIBE __keyevent@0__:*");
+        first.ask("SET " + moves + " original");
+        Revision hold = hold();
+        second.ask("APPEND " + moves + " copy");
+        announceSwitch(hold);
+        second.ask("EXPIRE " + moves + " 1000");
+        first.ask("DEL " + moves);
+        fleet.serve(hold.then(hold.next().orElseThrow()));
+
+        assertThat(eventsUntilNow()).containsExactly("set " + moves, "expire " + moves);
+    }
+
+    @Test
+    void afterAHoldWithoutASwitchTheOldOwnerGoesOn() throws Exception {
+        listener.ask("PSUBSCRIBE __keyevent@0__:*");
+        Revision hold = hold();
+        second.ask("APPEND " + moves + " copy");
+        announceSwitch(hold);
+        first.ask("INCR " + moves);
+        second.ask("DEL " + moves);
+        fleet.serve(hold.then(hold.topology()));
+
+        assertThat(eventsUntilNow()).containsExactly("incrby " + moves);
+    }
+
+    @Test
+    void aClientMayPublishOnTheseChannelsAndSeesNoneOfTheRouter() throws Exception {
+        apply(Change.NODE_JOINS);
+        listener.ask("PSUBSCRIBE __key*");
+        for (int i = 0; i < 10; i++) {
+            client.ask("PUBLISH __keyspace@0__:k" + i + " mine");
+            client.ask("PUBLISH __keyevent@0__:mine k" + i);
+        }
+        assertThat(eventsUntilNow()).hasSize(20);
+        assertThat(client.ask("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
+    }
+
+    /** Redis 8.8 has these for the fields of hashes. The test publishes them, so that it runs on any version. */
+    @Test
+    void subkeyNotificationsComeFromTheOwnerToo() throws Exception {
+        apply(Change.NODE_JOINS);
+        listener.ask("PSUBSCRIBE __*");
+        String key = moves + "a|b";
+        for (TestClient server : List.of(first, second)) {
+            server.ask("PUBLISH __subkeyspace@0__:" + key + " hset|1:f");
+            server.ask("PUBLISH __subkeyevent@0__:hset " + key.length() + ":" + key + "|1:f");
+            server.ask("PUBLISH __subkeyspaceitem@0__:" + key + "\nf hset");
+            server.ask("PUBLISH __subkeyspaceevent@0__:hset|" + key + " 1:f");
+        }
+        assertThat(eventsUntilNow()).hasSize(4);
+    }
+
+    private Revision hold() throws Exception {
+        fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
+        fleet.serve(fleet.revision().thenHolding(Instant.MAX));
+        return fleet.revision();
+    }
+
+    private void announceSwitch(Revision hold) throws IOException {
+        first.ask("PUBLISH clockwise:switch " + hold.version());
+        second.ask("PUBLISH clockwise:switch " + hold.version());
+    }
+
+    /** The end of each channel's name, and the payload. A last write at each owner shows that no more will come. */
+    private List<String> eventsUntilNow() throws IOException {
+        client.ask("SET " + moves + "end v");
+        client.ask("SET " + stays + "end v");
+        List<String> events = new ArrayList<>();
+        for (int ends = 0; ends < 2; ) {
+            List<String> lines = reply(listener).lines().toList();
+            String event = lines.get(lines.size() - 3).replaceFirst(".*__:", "") + " " + lines.get(lines.size() - 1);
+            if (event.matches("set .*end")) {
+                ends++;
+            } else if (!event.endsWith("end set") && !lines.contains("subscribe")) {
+                events.add(event);
+            }
+        }
+        return events;
+    }
+}

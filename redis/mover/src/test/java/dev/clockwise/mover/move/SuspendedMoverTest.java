@@ -1,0 +1,74 @@
+package dev.clockwise.mover.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A mover that reads nothing, as after Ctrl-Z, must not fill its source with tracking messages. */
+@Tag("long")
+class SuspendedMoverTest extends OnTwoServers {
+
+    /** Each write of this key queues a kilobyte for the mover. */
+    private static final String LONG_NAME = "k".repeat(1000);
+
+    /** More than the socket buffers and the server's memory together. */
+    private static final int MOST_WRITES = 40_000;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"allkeys-lru", "noeviction"})
+    void itLosesItsTrackingConnectionAndBeginsAgain(String policy) throws Exception {
+        first.ask("CONFIG SET maxmemory 16mb");
+        first.ask("CONFIG SET maxmemory-policy " + policy);
+        first.ask("EVAL for\ti=1,20000\tdo\tredis.call('SET',i,string.rep('v',400))end 0");
+        route(firstPort);
+        TestClient client = client();
+        try (TopologySource source = TopologySource.open(fleet.file());
+                EventLoops loops = EventLoops.start("suspended-mover", 1)) {
+            Progress suspending = new Progress() {
+                private boolean struck;
+
+                @Override
+                public void step(Step step) {
+                    if (step == Step.COMPARE && !struck) {
+                        struck = true;
+                        CompletableFuture.runAsync(
+                                        () -> writeWhileTracked(client),
+                                        loops.loops().get(0))
+                                .join();
+                    }
+                }
+            };
+            MoveOptions options =
+                    MoveOptions.of("move").withProgress(suspending).withPatience(Duration.ofSeconds(10));
+            Outcome outcome = new Mover(source, options, loops, CompletableFuture::join)
+                    .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
+
+            assertThat(outcome.problem()).isNull();
+            assertThat(count(first, "evicted_keys")).isZero();
+            assertThat(outcome.attempts()).isEqualTo(2);
+            assertThat(outcome.keys()).isEqualTo(20_001);
+        }
+    }
+
+    /** It runs in the mover's event loop, which does nothing else meanwhile. */
+    private void writeWhileTracked(TestClient client) {
+        try {
+            for (int i = 0; i < MOST_WRITES && (i % 100 != 0 || count(first, "tracking_clients") > 0); i++) {
+                assertThat(client.ask("SET " + LONG_NAME + " " + i)).isEqualTo(OK);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

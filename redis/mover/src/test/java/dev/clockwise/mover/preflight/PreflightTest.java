@@ -1,0 +1,335 @@
+package dev.clockwise.mover.preflight;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The node "a" gets another server. So all keys move. */
+@Timeout(120)
+@Tag("long")
+class PreflightTest {
+
+    private final List<RedisServer> servers = new ArrayList<>();
+
+    private RedisServer server(String... options) throws Exception {
+        servers.add(RedisServer.start(Stream.concat(Stream.of("--maxmemory", "1gb"), Stream.of(options))
+                .toArray(String[]::new)));
+        return servers.get(servers.size() - 1);
+    }
+
+    @AfterEach
+    void end() {
+        servers.forEach(RedisServer::close);
+    }
+
+    /** It ends with PING, so the server does not list it as a client of keys while it closes. */
+    private static void run(RedisServer server, String script) throws IOException {
+        try (TestClient talk = server.connect()) {
+            talk.send("EVAL", script, "0");
+            assertThat(talk.read()).asString(StandardCharsets.UTF_8).doesNotStartWith("-");
+            talk.ask("PING");
+        }
+    }
+
+    private static RedisServer filled(RedisServer server, int keys) throws IOException {
+        run(server, "for i = 1, " + keys + " do redis.call('SET', 'k' .. i, string.rep('v', 1000)) end");
+        return server;
+    }
+
+    private static Preflight check(RedisServer from, String to, boolean allKeys) {
+        Node node = Node.of("a").withAddress("127.0.0.1:" + from.port());
+        TopologySource source = new FixedTopologySource(Topology.of(node));
+        return Preflight.of(source, source.current(), Topology.of(node.withAddress(to)), allKeys, options -> options);
+    }
+
+    private static Preflight check(RedisServer from, RedisServer to) {
+        return check(from, "127.0.0.1:" + to.port(), false);
+    }
+
+    private static String told(Preflight preflight) {
+        return preflight.findings().stream()
+                .filter(finding -> !finding.text().startsWith("no router is connected"))
+                .map(finding -> finding.level() + " " + finding.name() + ": " + finding.text())
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void aSampleGivesTheCostAndNothingIsWritten() throws Exception {
+        RedisServer from = filled(server(), 5000);
+        RedisServer to = server();
+        Preflight preflight = check(from, to);
+        assertThat(told(preflight)).isEmpty();
+        assertThat(preflight.sawAll()).isFalse();
+        assertThat(preflight.keys()).isEqualTo(5000);
+        assertThat(preflight.bytes()).isBetween(5_000_000L, 6_000_000L);
+        assertThat(preflight.copyTime(new Throttle(Duration.ofMillis(1), 100, 0)))
+                .hasSeconds(50);
+        assertThat(check(from, "127.0.0.1:" + to.port(), true).sawAll()).isTrue();
+        try (TestClient talk = to.connect()) {
+            assertThat(talk.ask("INFO persistence")).contains("rdb_changes_since_last_save:0");
+        }
+    }
+
+    @Test
+    void unexplainedMemoryLeadsToTheBigKey() throws Exception {
+        RedisServer from = filled(server(), 5000);
+        run(from, "for i = 1, 20000 do redis.call('HSET', 'big', i, string.rep('v', 1000)) end");
+        Preflight preflight = check(from, server());
+        assertThat(preflight.sawAll()).isTrue();
+        assertThat(preflight.bigKeys()).extracting(BigKey::name).containsExactly("big");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hash, 200, ''", "array, 10, WARNING", "array, 200, REFUSED"})
+    void aKeyThatIsCopiedWholeIsAFinding(String type, long mebibytes, String level) {
+        BigKey big = new BigKey("k".getBytes(StandardCharsets.UTF_8), type, 0, mebibytes << 20);
+        assertThat(Checks.wholeKeys(List.of(big)).stream()
+                        .map(finding -> finding.level().name())
+                        .collect(Collectors.joining()))
+                .isEqualTo(level);
+    }
+
+    @Test
+    void serversThatCannotTakePartAreRefused() throws Exception {
+        RedisServer from = server();
+        assertThat(told(check(from, "127.0.0.1:1", false))).startsWith("REFUSED no-answer");
+        assertThat(told(check(from, "localhost:" + from.port(), false))).startsWith("REFUSED same-server");
+        assertThat(told(check(from, server("--replicaof", "127.0.0.1", "1")))).startsWith("REFUSED replica");
+        assertThat(told(check(
+                        from,
+                        server(
+                                "--cluster-enabled",
+                                "yes",
+                                "--cluster-port",
+                                "" + FreePorts.take(1).get(0)))))
+                .startsWith("REFUSED cluster");
+        assertThat(told(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
+                .startsWith("REFUSED rights")
+                .contains("forbids CLIENT KILL, RESTORE:");
+        run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
+        assertThat(told(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
+    }
+
+    /** A node that neither gives nor takes keys must not share its server either. */
+    @Test
+    void runIdsAreComparedWithEveryNode() throws Exception {
+        RedisServer bystander = server();
+        Node a = Node.of("a").withAddress("127.0.0.1:" + server().port());
+        Node b = Node.of("b").withAddress("127.0.0.1:" + bystander.port());
+        Topology before = Topology.of(a, b);
+        Topology after = before.with(a.withAddress("localhost:" + bystander.port()));
+        TopologySource source = new FixedTopologySource(before);
+        assertThat(told(Preflight.of(source, source.current(), after, false, options -> options)))
+                .startsWith("REFUSED same-server");
+        bystander.close();
+        assertThat(told(Preflight.of(
+                        source,
+                        source.current(),
+                        before.with(a.withAddress("127.0.0.1:" + server().port())),
+                        false,
+                        options -> options)))
+                .startsWith("WARNING unchecked")
+                .contains("node \"b\"")
+                .hasLineCount(1);
+    }
+
+    private RedisServer allowing(String rules, String... options) throws Exception {
+        return server(
+                Stream.concat(Stream.of(options), Stream.of(("--user default on nopass ~* " + rules).split(" ", -1)))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void theDocumentedRightsLeaveNoCheckOut() throws Exception {
+        String manual = Files.readString(Path.of("../../docs/moving.md"));
+        String rules = manual.replaceFirst("(?s).*\nACL SETUSER clockwise on >PASSWORD ~\\* ([^\n]+).*", "$1");
+        assertThat(told(check(allowing(rules, "--save", "3600 1"), allowing(rules, "--save", "3600 1"))))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-config, WARNING unchecked, CONFIG GET",
+        "-config -bgsave, RISK persistence, BGSAVE",
+        "-bgsave, RISK persistence, BGSAVE",
+        "-multi, WARNING unchecked, MULTI",
+        "-@dangerous, REFUSED rights, INFO"
+    })
+    void aCheckThatCannotBeMadeSaysSo(String rules, String finding, String command) throws Exception {
+        assertThat(told(check(server("--save", "3600 1"), allowing("&* +@all " + rules, "--save", "3600 1"))))
+                .startsWith(finding)
+                .contains(command);
+    }
+
+    @Test
+    void aTargetWithoutALimitIsNamed() throws Exception {
+        assertThat(told(check(server(), server("--maxmemory", "0"))))
+                .startsWith("WARNING memory")
+                .contains("no maxmemory");
+    }
+
+    @Test
+    void subscribersNeedTheAnnouncementOfTheSwitch() throws Exception {
+        RedisServer from = allowing("&* +@all -publish");
+        assertThat(told(check(from, server()))).isEmpty();
+        try (TestClient subscriber = from.connect()) {
+            subscriber.ask("PSUBSCRIBE *");
+            assertThat(told(check(from, server()))).startsWith("WARNING notifications");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {",store:reads|WARNING store", "''|WARNING unchecked", ",store:writes|''"})
+    void someRouterMustBeAbleToEndAHold(String rights, String finding) throws Exception {
+        RedisServer from = server();
+        try (TestClient router = from.connect()) {
+            router.ask("CLIENT SETNAME r/0123abcd,serves:changing,version:1,stand-in:0,at:0" + rights);
+            assertThat(told(check(from, server())).replaceFirst(":.*", "")).isEqualTo(finding);
+        }
+    }
+
+    @Test
+    void onlyACacheMayRunFull() throws Exception {
+        RedisServer small = server("--maxmemory", "3mb", "--maxmemory-policy", "allkeys-lru");
+        assertThat(told(check(filled(server("--appendonly", "yes"), 4000), small)))
+                .contains("RISK memory", "WARNING eviction", "WARNING persistence");
+        assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
+                .startsWith("WARNING memory")
+                .hasLineCount(1);
+        assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "volatile-lru"), 4000), small)))
+                .contains("RISK memory", "WARNING eviction");
+    }
+
+    @Test
+    void keysThatAChangeWithoutAMoveHasLeftAreARisk(@TempDir Path folder) throws Exception {
+        Topology full = Topology.of(
+                Node.of("a").withAddress("127.0.0.1:" + filled(server(), 7).port()));
+        Topology empty = Topology.of(Node.of("a").withAddress("127.0.0.1:" + server().port()));
+        Path file =
+                Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(full, DocumentFormat.YAML));
+        try (TopologySource source = TopologySource.open(file)) {
+            Revision applied = source.propose(
+                            source.current().version(), source.current().then(empty), "apply")
+                    .toCompletableFuture()
+                    .join();
+            assertThat(told(Preflight.of(source, applied, full, false, options -> options)))
+                    .contains("RISK not-empty: the move deletes 7 keys", "only copies");
+        }
+    }
+
+    /** The user has swapped BEFORE and AFTER, and no router runs. */
+    @Test
+    void keysThatNoMoveHasLeftAreARisk() throws Exception {
+        Topology served = Topology.of(
+                Node.of("a").withAddress("127.0.0.1:" + filled(server(), 70).port()));
+        TopologySource draft =
+                new FixedTopologySource(served.plus(Node.of("b").withAddress("127.0.0.1:" + server().port())));
+        assertThat(told(Preflight.of(draft, draft.current(), served, false, options -> options)))
+                .contains("RISK not-empty", "only copies", "BEFORE and AFTER");
+    }
+
+    @Test
+    void aServerOfSomebodyElseIsARisk() throws Exception {
+        RedisServer to = filled(server(), 7);
+        try (TestClient client = to.connect();
+                TestClient monitor = to.connect();
+                TestClient router = to.connect()) {
+            client.ask("GET k1");
+            monitor.ask("INFO");
+            router.ask("CLIENT SETNAME other/0123abcd,version:1");
+            router.ask("GET k1");
+            assertThat(told(check(server(), to)))
+                    .contains(
+                            "RISK not-empty: the move deletes 7 keys",
+                            "RISK clients",
+                            "routers, 127.0.0.1:" + client.localPort() + " (get):",
+                            "RISK routers",
+                            "other/0123abcd");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, WARNING routers", "1, RISK routers", "2, RISK routers", "9223372036854775807, RISK routers"})
+    void aRouterThatFollowsSomethingElseIsNamed(long version, String finding) throws Exception {
+        RedisServer from = server();
+        try (TestClient router = from.connect()) {
+            router.ask("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0,store:writes");
+            assertThat(told(check(from, server()))).startsWith(finding).contains("r/0123abcd");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7.0.15, 6.2.11, WARNING",
+        "6.2.11, 7.0.15, ''",
+        "7.0.15, 7.0.1, ''",
+        "7.4.0, 7.2.4/8.0.1, WARNING",
+        "7.2.4/9.0.0, 7.4.0, WARNING",
+        "7.0.15, 6.0.9, REFUSED"
+    })
+    void aTargetThatMayRefuseTheDumpIsNamed(String from, String to, String levels) {
+        Node old = Node.of("a").withAddress("from:1");
+        Node heir = old.withAddress("to:1");
+        MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(heir));
+        try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
+            KeySample none = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, 0);
+            assertThat(new Checks(
+                                    Revision.of(Topology.of(old)),
+                                    List.of(survey(old, from, none)),
+                                    List.of(survey(heir, to, none)),
+                                    node -> true,
+                                    Optional::empty)
+                            .run().stream()
+                                    .filter(finding -> finding.name().equals("version"))
+                                    .map(finding -> finding.level().name())
+                                    .findFirst()
+                                    .orElse(""))
+                    .isEqualTo(levels);
+        }
+    }
+
+    /** The version of Valkey follows a slash. */
+    private static Survey survey(Node node, String version, KeySample keys) {
+        Map<String, String> fields =
+                new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));
+        if (version.contains("/")) {
+            fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
+        }
+        return new Survey(node, fields, null, new Rights(true, List.of(), true, true), List.of(), List.of(), keys);
+    }
+}

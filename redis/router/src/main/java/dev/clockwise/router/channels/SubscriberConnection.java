@@ -1,0 +1,150 @@
+package dev.clockwise.router.channels;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.Notifications;
+import dev.clockwise.wire.resp.Value;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one connection of an event loop to a node on which messages come for all its clients that listen. It is asked now
+ * and then whether it is still there, for a node that is silent may have nothing to say or be gone; and it ends when it
+ * breaks, for nobody knows then what was missed. Used in that loop.
+ */
+final class SubscriberConnection implements PushListener {
+
+    private static final long CHECK_SECONDS = 5;
+
+    private final SubscriptionHub hub;
+    private final FleetLoop loop;
+    private final NodeConnection connection;
+    private final Set<Topic> topics = new LinkedHashSet<>();
+
+    /** Null until a topic can carry keyspace notifications. */
+    private @Nullable NotificationFilter notifications;
+
+    private boolean over;
+
+    SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node) {
+        this.hub = hub;
+        this.loop = loop;
+        this.connection = loop.exclusive(node, RedisProtocol.RESP3);
+        connection.listen(this);
+        checkLater();
+    }
+
+    /** Asks the node for the messages of a topic. The topic hears the answer. */
+    CompletableFuture<?> join(Topic topic, Topic.Place place) {
+        topics.add(topic);
+        if (notifications == null && topic.isAtEveryNode()) {
+            notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
+            // If this is refused, the filter does without announcements.
+            CompletableFuture<?> unused = InternalCommand.send(connection, "subscribe", Notifications.SWITCH_CHANNEL);
+        }
+        return ask(topic.kind().subscribe(), topic).whenComplete((answer, problem) -> {
+            if (problem == null) {
+                topic.confirmed(place);
+            } else {
+                InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+                topic.failed(this, place, failed.error(), !failed.wasAnswered());
+            }
+        });
+    }
+
+    /** Asks the node to send no more messages of a topic. */
+    CompletableFuture<Value> leave(Topic topic) {
+        topics.remove(topic);
+        return notifications != null
+                        && topic.name().equals(Notifications.SWITCH_CHANNEL)
+                        && topic.kind() == Topic.Kind.CHANNEL
+                ? ping()
+                : ask(topic.kind().unsubscribe(), topic);
+    }
+
+    /** A topic has no messages from here. */
+    void forget(Topic topic) {
+        topics.remove(topic);
+    }
+
+    private CompletableFuture<Value> ask(String command, Topic topic) {
+        return InternalCommand.send(
+                connection, InternalCommand.bytes(command), topic.name().getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    @Override
+    public boolean pushed(ByteBuf bytes) {
+        Message message = Message.of(bytes);
+        if (message != null && message.isAnswer()) {
+            return true;
+        }
+        try {
+            if (message != null && message.isDropped()) {
+                hub.missed(
+                        connection.node(),
+                        topics.stream().filter(message::wasOf).toList());
+            } else if (message != null && (notifications == null || !notifications.handles(message, bytes))) {
+                hub.received(this, message, bytes);
+            }
+        } finally {
+            bytes.release();
+        }
+        return false;
+    }
+
+    @Override
+    public void over(String why) {
+        over = true;
+        if (notifications != null) {
+            notifications.close();
+        }
+        hub.lost(this, connection.node(), List.copyOf(topics), why);
+    }
+
+    /** The loop has a new table. */
+    void changed(RoutingTable now) {
+        if (notifications != null) {
+            notifications.changed(now);
+        }
+    }
+
+    /** Ends the connection, and so closes those who rely on it. */
+    void abort() {
+        connection.abort();
+    }
+
+    /** Is done when all has arrived that the node has sent until now. */
+    CompletableFuture<Value> ping() {
+        return InternalCommand.send(connection, "PING");
+    }
+
+    private void checkLater() {
+        Future<?> unused = loop.loop().schedule(this::check, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Ends the connection if it is not needed, or asks whether it is there. */
+    private void check() {
+        if (over) {
+            return;
+        }
+        if (topics.isEmpty()) {
+            hub.forget(this);
+            connection.close();
+            return;
+        }
+        CompletableFuture<?> unused = ping();
+        checkLater();
+    }
+}

@@ -1,0 +1,202 @@
+package dev.clockwise.router.protocol;
+
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.HandshakeContext;
+import dev.clockwise.router.node.Role;
+import dev.clockwise.wire.resp.Value;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the lowest version that a server lets in: by its {@link Fence}, or else by the store. Used in one event loop. */
+final class FenceCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
+
+    private final HandshakeContext handshake;
+    private final String found;
+    private final long fence;
+
+    private FenceCheck(HandshakeContext handshake, String found) {
+        this.handshake = handshake;
+        this.found = found;
+        this.fence = Fence.versionOf(found);
+    }
+
+    /** Reads the fence, and tells the handshake what follows from it. The name must have been sent before. */
+    static void obey(HandshakeContext handshake) {
+        CompletableFuture<?> unused = read(handshake).whenComplete((check, problem) -> {
+            if (problem != null) {
+                refuse(handshake, InternalCommand.Failed.of(problem));
+            } else if (handshake.role() == Role.ONLOOKER) {
+                handshake.accepted();
+            } else if (check.isOfThisRun()) {
+                handshake.fencedAt(check.fence);
+            } else {
+                check.askStore();
+            }
+        });
+    }
+
+    /** Writes the fence again if it was flushed, evicted or forged, over a connection that serves. */
+    static CompletableFuture<?> keep(HandshakeContext handshake) {
+        return read(handshake)
+                .thenCompose(check -> check.isInOrder()
+                        ? CompletableFuture.completedFuture(check.fence)
+                        : handshake.storedVersion().thenCompose(check::correct));
+    }
+
+    private boolean isInOrder() {
+        return fence <= handshake.version() && !needsWriting();
+    }
+
+    /** A router on a file needs no fence for itself. A claim is finished too: the connection that has set it may be gone. */
+    private boolean needsWriting() {
+        return handshake.hasRemoteStore()
+                ? fence == Fence.NONE || !(hidesRun() || isOfThisRun())
+                : fence == Fence.NONE && !found.isEmpty();
+    }
+
+    /**
+     * A mover publishes before it raises. So a fence above the store is forged, or the store was restored. A mover also kills
+     * older connections before it switches. So no keys have moved if this connection can still empty the fence.
+     */
+    private CompletableFuture<Long> correct(long stored) {
+        long newest = Math.max(stored, handshake.version());
+        if (fence <= newest) {
+            return write(stored);
+        }
+        if (!handshake.hasRemoteStore()) {
+            return lowerTo(newest);
+        }
+        // It is emptied, not lowered: a mover may have raised it since. Writing a lost fence asks the store again.
+        return ask(handshake, Fence.replacing(found, "")).thenCompose(after -> {
+            if (!Fence.textOf(after).isEmpty()) {
+                return CompletableFuture.completedFuture(stored);
+            }
+            warnForged();
+            return new FenceCheck(handshake, "").write(stored);
+        });
+    }
+
+    /**
+     * A file may be a late copy, so its version proves nothing. But a mover stays connected from its fence to its kills. One
+     * that comes after the list must change the fence for its hold.
+     */
+    private CompletableFuture<Long> lowerTo(long version) {
+        return ask(handshake, new String[] {"CLIENT", "LIST", "TYPE", "normal"}).thenCompose(clients -> {
+            if (Fence.textOf(clients).contains(" name=" + Role.MOVER_NAME)) {
+                return CompletableFuture.completedFuture(fence);
+            }
+            String lower = Fence.text(version, handshake.runId());
+            return ask(handshake, Fence.replacing(found, lower)).thenApply(after -> {
+                if (Fence.textOf(after).equals(lower)) {
+                    warnForged();
+                }
+                return version;
+            });
+        });
+    }
+
+    private static CompletableFuture<FenceCheck> read(HandshakeContext handshake) {
+        return ask(handshake, Fence.reading()).handle((reply, problem) -> {
+            if (problem != null && !InternalCommand.Failed.of(problem).error().startsWith("WRONGTYPE ")) {
+                throw InternalCommand.Failed.of(problem);
+            }
+            return new FenceCheck(handshake, problem == null ? Fence.textOf(reply) : "no string");
+        });
+    }
+
+    private static CompletableFuture<Value> ask(HandshakeContext handshake, String[] words) {
+        return InternalCommand.send(handshake::send, InternalCommand.frame(words));
+    }
+
+    private static void refuse(HandshakeContext handshake, InternalCommand.Failed failed) {
+        if (!failed.wasAnswered()) {
+            return; // the connection tells why it was lost
+        }
+        if (failed.error().startsWith("BUSY ")) {
+            handshake.busy();
+        } else if (failed.error().startsWith("NOAUTH ")) {
+            handshake.refused(
+                    "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
+        } else {
+            handshake.refused("it does not tell its fence (GETRANGE " + Fence.KEY + " answered -"
+                    + Failure.shown(failed.error()) + ")");
+        }
+    }
+
+    /** Only such a fence is surely the highest that the server ever had. */
+    private boolean isOfThisRun() {
+        return fence != Fence.NONE && !hidesRun() && found.equals(Fence.text(fence, handshake.runId()));
+    }
+
+    private boolean hidesRun() {
+        return handshake.runId().equals(HandshakeContext.UNKNOWN_RUN);
+    }
+
+    private boolean isForged() {
+        return fence == Fence.NONE && !found.isEmpty() && !found.startsWith(Fence.CLAIM);
+    }
+
+    /** No fence was ever above the version that the store has now. */
+    private void askStore() {
+        CompletableFuture<?> unused = handshake
+                .storedVersion()
+                .thenCompose(this::write)
+                .whenComplete((stored, problem) -> {
+                    if (problem == null) {
+                        handshake.fencedAt(Math.max(fence, stored));
+                    } else {
+                        withoutStore();
+                    }
+                });
+    }
+
+    /** A remote store may be away for this router alone, while a mover reaches it. A file is away for all. */
+    private void withoutStore() {
+        if (handshake.role() == Role.MOVER || (handshake.hasRemoteStore() && !(hidesRun() && fence != Fence.NONE))) {
+            handshake.refused("it has lost its fence, and the store of the topology cannot be read:"
+                    + " new connections wait for the store, because keys may have moved");
+        } else {
+            CompletableFuture<?> unused = write(0).thenRun(() -> handshake.fencedAt(fence));
+        }
+    }
+
+    /** A router writes the fence for the time when its store is away, or to correct it. Gives {@code stored}, and never fails. */
+    private CompletableFuture<Long> write(long stored) {
+        if (!needsWriting() || handshake.role() != Role.ROUTER) {
+            return CompletableFuture.completedFuture(stored);
+        }
+        if (isForged()) {
+            warnForged();
+        }
+        return new Fence.Raising(words -> ask(handshake, words), handshake::storedVersion, handshake.runId())
+                .to(stored)
+                .handle((raised, problem) -> {
+                    if (problem != null && problem.getCause() instanceof InternalCommand.Failed failed) {
+                        warnUnwritten(failed);
+                    }
+                    return stored;
+                });
+    }
+
+    private void warnForged() {
+        if (handshake.isNews(found)) {
+            LOG.warn(
+                    "the fence at {} is false ({}): it is ignored and replaced; look for a script that writes {}",
+                    handshake.address(),
+                    Failure.shown(found),
+                    Fence.KEY);
+        }
+    }
+
+    private void warnUnwritten(InternalCommand.Failed failed) {
+        if (failed.wasAnswered() && handshake.isNews(failed.error())) {
+            LOG.warn(
+                    "the fence at {} cannot be written ({}), so each new connection asks the store: allow +eval +time +set on {}",
+                    handshake.address(),
+                    Failure.shown(failed.error()),
+                    Fence.KEY);
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.ConnectionId;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Commands such as BLPOP. Each waits at its node on a borrowed connection. Used in one event loop.
+ *
+ * <p>When its key moves, the old node is told to unblock it. The command's own reply then decides: an element goes to
+ * the client, and UNBLOCKED sends the command to the new owner. Closing the connection instead could lose an element.
+ * Each version of a move unblocks all commands in this way, because a blocked connection cannot take its new name.
+ */
+final class BlockingCommands {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** A command as the client sent it, and when. */
+    private record Command(
+            RedisClient client,
+            CommandSpec spec,
+            @SuppressWarnings("ArrayRecordComponent") byte[][] words,
+            PendingReply pending,
+            long since) {}
+
+    private final FleetLoop loop;
+    private final Planner planner;
+    private final HeldCommands held;
+    private final Map<RedisClient, Wait> waits = new LinkedHashMap<>();
+
+    BlockingCommands(FleetLoop loop, Planner planner, HeldCommands held) {
+        this.held = held;
+        this.loop = loop;
+        this.planner = planner;
+    }
+
+    void serve(RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        byte[][] words = new byte[request.arguments()][];
+        Arrays.setAll(words, i -> ByteBufUtil.getBytes(request.argument(i)));
+        client.awaitReplies();
+        Command command = new Command(client, spec, words, pending, loop.nanoTime());
+        try {
+            send(table, command, request);
+        } catch (HeldException wait) {
+            hold(table, command, request);
+        }
+    }
+
+    private void hold(RoutingTable table, Command command, Request request) {
+        held.add(command.client(), table, request, command.pending(), next -> sendWithTimeLeft(next, command));
+    }
+
+    private void send(RoutingTable table, Command command, Request request) {
+        Node node = planner.blockingNode(table, command.spec(), request);
+        Wait wait = new Wait(
+                command,
+                request,
+                table.version(),
+                loop.pool().borrow(node, command.client().protocol()));
+        waits.put(command.client(), wait);
+        if (command.spec().name().equals("xread")) {
+            StreamEnds.note(wait.connection, command.words(), wait.keys);
+        }
+        wait.connection.send(wait.countedAs(command.spec().kind()));
+        if (command.client().hasInputEnded()) {
+            inputEnded(command.client());
+        }
+    }
+
+    /** A client has closed its side, and may be gone. As at Redis, it gets an element that is there, but waits for none. */
+    void inputEnded(RedisClient client) {
+        Wait wait = waits.get(client);
+        if (wait != null && !wait.recalled) {
+            wait.recalled = true;
+            // An element that comes meanwhile may be lost. So this begins as soon as the command is sent.
+            CompletableFuture<?> unused = wait.connection
+                    .connectNow()
+                    .thenRun(() -> unblock(new ArrayList<>(List.of(wait)), FIRST_RETRY_NANOS));
+        }
+    }
+
+    private void sendAgain(Command command) {
+        RoutingTable table = loop.table();
+        try {
+            sendWithTimeLeft(table, command);
+        } catch (HeldException wait) {
+            Request request = RequestReader.request(ByteBufAllocator.DEFAULT, command.words());
+            hold(table, command, request);
+            request.release();
+        } catch (RefusedException refused) {
+            command.pending().error(refused.error());
+        }
+    }
+
+    private void sendWithTimeLeft(RoutingTable table, Command command) {
+        if (command.client().isClosed()) {
+            return;
+        }
+        if (command.client().hasInputEnded()) {
+            command.client().end();
+            command.pending().complete(Unpooled.EMPTY_BUFFER);
+            return;
+        }
+        long waited = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.since());
+        Request request = RequestReader.request(
+                ByteBufAllocator.DEFAULT, BlockTimeout.shortened(command.spec().name(), command.words(), waited));
+        try {
+            send(table, command, request);
+        } finally {
+            request.release();
+        }
+    }
+
+    /** About how many bytes are kept for a client's command: its words, and its keys once more. */
+    long bytes(RedisClient client) {
+        Wait wait = waits.isEmpty() ? null : waits.get(client);
+        return wait == null ? 0 : wait.keptBytes;
+    }
+
+    /** A client is gone, so its command must take no element. */
+    void left(RedisClient client) {
+        Wait wait = waits.remove(client);
+        if (wait != null) {
+            wait.connection.abort();
+        }
+    }
+
+    void tableChanged(RoutingTable now) {
+        Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
+        for (Wait wait : waits.values()) {
+            Node node = wait.connection.node();
+            boolean needsName = now.isMoving() && wait.version < now.version();
+            if (!wait.recalled
+                    && (needsName
+                            || !wait.keys.stream()
+                                    .allMatch(key -> planner.serves(now, node, key, KeyPolicy.Use.STAY)))) {
+                wait.recalled = true;
+                moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>())
+                        .add(wait);
+            }
+        }
+        moved.values().forEach(atNode -> unblock(atNode, FIRST_RETRY_NANOS));
+    }
+
+    /** Unblocks commands at one node. It tries again until all have ended, because some may not have arrived there yet, or the node may be busy. */
+    private void unblock(List<Wait> moved, long retryNanos) {
+        moved.removeIf(wait -> wait.ended || wait.connection.isClosed());
+        if (moved.isEmpty()) {
+            return;
+        }
+        Node node = moved.get(0).connection.node();
+        boolean left = loop.shared(node).isEmpty();
+        NodeConnection control = left ? loop.exclusive(node, RedisProtocol.CONTROL) : loop.to(node);
+        List<CompletableFuture<?>> answers = new ArrayList<>();
+        for (Wait wait : moved) {
+            ConnectionId id = wait.connection.id();
+            if (id != null) {
+                wait.unblocking = InternalCommand.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
+                        .whenComplete((done, problem) -> {
+                            if (problem != null
+                                    && !InternalCommand.Failed.of(problem)
+                                            .error()
+                                            .startsWith("BUSY ")) {
+                                wait.connection.abort(); // an error is better than waiting for ever
+                            }
+                        });
+                answers.add(wait.unblocking);
+            } else if (wait.connection.isReady()) {
+                wait.connection.abort();
+            }
+        }
+        if (left) {
+            control.close();
+        }
+        CompletableFuture<?> unused = Stages.all(answers)
+                .whenComplete((done, problem) ->
+                        loop.after(retryNanos, () -> unblock(moved, Math.min(2 * retryNanos, RETRY_NANOS))));
+    }
+
+    /** A command that waits at one node. */
+    private final class Wait extends RelayedCall {
+        private final Command command;
+        private final List<byte[]> keys;
+        private final NodeConnection connection;
+        private final long keptBytes;
+
+        /** Of the table that it was sent by. */
+        private final long version;
+
+        /** Whether the node is told to unblock it. */
+        private boolean recalled;
+
+        /** Is done when no UNBLOCK for it is on its way. */
+        private CompletableFuture<?> unblocking = CompletableFuture.completedFuture(null);
+
+        private boolean ended;
+
+        Wait(Command command, Request request, long version, NodeConnection connection) {
+            super(command.pending(), request.frame().retainedDuplicate(), false);
+            this.command = command;
+            this.version = version;
+            this.keys = planner.keysOf(command.spec(), request);
+            this.connection = connection;
+            this.keptBytes = 2L * request.frame().readableBytes();
+        }
+
+        @Override
+        protected long blocksNanos() {
+            long millis = BlockTimeout.millis(command.spec().name(), command.words());
+            return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+        }
+
+        @Override
+        protected void answered(ByteBuf reply) {
+            waits.remove(command.client());
+            ended = true;
+            // A late UNBLOCK must not hit the connection's next user.
+            CompletableFuture<?> free =
+                    unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
+            if (recalled
+                    && connection.protocol().isError(reply)
+                    && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
+                reply.release();
+                CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain(command));
+            } else {
+                super.answered(reply);
+            }
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            waits.remove(command.client());
+            connection.abort();
+            if (failure.kind() == Failure.Kind.UNKNOWN) {
+                super.failed(failure);
+                return;
+            }
+            // It was not sent. Perhaps a move has fenced the node while the connection was opened.
+            loop.loop().execute(() -> {
+                if (!loop.isClosed() && loop.table().version() != version) {
+                    sendAgain(command);
+                } else {
+                    super.failed(failure);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.resp.RespWriter;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * HSCAN, SSCAN and ZSCAN. Each server has its own order of elements, so its cursor means nothing to another server. The
+ * client's cursor is the server's cursor, followed by a mark of that server. If the mark does not fit, the scan begins again.
+ * So it misses no element, but it may show elements twice.
+ */
+final class ElementScans {
+    /** With these, a cursor is below 2^53 while the server's cursor has 32 bits. */
+    private static final int MARK_BITS = 21;
+
+    private static final int MARK_MASK = (1 << MARK_BITS) - 1;
+    private static final int CURSOR_ARGUMENT = 2;
+
+    private ElementScans() {}
+
+    /** Sends the only part of a plan. */
+    static void send(RedisClient client, Plan.Part part, PendingReply pending) {
+        JoinedReply reply = new JoinedReply(pending, replies -> forClient(client, part.node(), replies[0]), 1);
+        NodeConnection connection = client.to(part.node());
+        client.send(
+                connection,
+                reply.call(0, forServer(part.node(), part.frame()), true).countedAs(CommandKind.READ));
+        part.followUps().forEach(followUp -> followUp.accept(connection));
+    }
+
+    /** The command with the server's own cursor. It takes the frame, and the caller owns the result. */
+    static ByteBuf forServer(Node node, ByteBuf frame) {
+        List<ByteBuf> words = ValueParser.elements(frame);
+        long cursor;
+        try {
+            cursor = cursor(words.get(CURSOR_ARGUMENT));
+        } catch (NumberFormatException e) {
+            return frame; // The server has the right error.
+        }
+        if (cursor == 0) {
+            return frame;
+        }
+        long there = (cursor & MARK_MASK) == mark(node) ? cursor >>> MARK_BITS : 0;
+        ByteBuf changed = frame.alloc().ioBuffer(frame.readableBytes());
+        RespWriter out = new RespWriter(changed, RespWriter.RESP2).array(words.size());
+        words.subList(0, CURSOR_ARGUMENT).forEach(out::raw);
+        out.blob(Long.toString(there));
+        words.subList(CURSOR_ARGUMENT + 1, words.size()).forEach(out::raw);
+        frame.release();
+        return changed;
+    }
+
+    /** The reply with a marked cursor. The server's reply stays the caller's. */
+    private static ByteBuf forClient(RedisClient client, Node node, ByteBuf reply) {
+        List<ByteBuf> page = ValueParser.elements(reply);
+        long there = page.size() == 2 ? cursor(page.get(0)) : 0;
+        if (there == 0) {
+            return reply.retainedDuplicate();
+        }
+        if (there >>> (Long.SIZE - 1 - MARK_BITS) != 0) {
+            return KeyListing.cursorTooLarge(client, there);
+        }
+        String marked = Long.toString((there << MARK_BITS) | mark(node));
+        return client.writing(out -> out.array(2).blob(marked).raw(page.get(1)));
+    }
+
+    /** The same for the reply of EXEC. {@code scans} has the places of the scans among its commands. */
+    static ByteBuf forClient(RedisClient client, Node node, ByteBuf reply, BitSet scans) {
+        List<ByteBuf> replies = new ArrayList<>(ValueParser.elements(reply));
+        if (reply.getByte(reply.readerIndex()) != '*' || replies.size() < scans.length()) {
+            return reply.retainedDuplicate(); // Nothing was done.
+        }
+        List<ByteBuf> made = new ArrayList<>();
+        try {
+            scans.stream().forEach(place -> {
+                ByteBuf page = forClient(client, node, replies.get(place));
+                made.add(page);
+                replies.set(place, page);
+            });
+            return ReplyJoins.array(replies, client);
+        } finally {
+            made.forEach(ByteBuf::release);
+        }
+    }
+
+    private static long cursor(ByteBuf blob) {
+        return Long.parseUnsignedLong(ValueParser.parse(blob).toString());
+    }
+
+    /** It is above 0, and the same in all routers. The node's id does not count. */
+    private static long mark(Node node) {
+        return 1 + Revision.digest(InternalCommand.bytes(MovingKeys.server(node))) % MARK_MASK;
+    }
+}

@@ -1,0 +1,56 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** DBSIZE and INFO. They do not count the fence, so each node is also asked whether it has one. Stateless. */
+final class KeyCounts {
+    private static final Pattern KEYSPACE = Pattern.compile("(?m)^db0:keys=(\\d+)(.*\\R?)");
+
+    private KeyCounts() {}
+
+    static void send(RedisClient client, CommandSpec spec, Plan plan, PendingReply pending) {
+        int nodes = plan.parts().size();
+        JoinedReply joined = new JoinedReply(pending, replies -> join(client, spec, plan, replies), 2 * nodes);
+        for (int i = 0; i < nodes; i++) {
+            Plan.Part part = plan.parts().get(i);
+            NodeConnection connection = client.to(part.node());
+            client.send(connection, joined.call(nodes + i, InternalCommand.frame("EXISTS", Fence.KEY), true));
+            client.send(connection, joined.call(i, part.frame(), true).countedAs(spec.kind()));
+        }
+    }
+
+    private static ByteBuf join(RedisClient client, CommandSpec spec, Plan plan, ByteBuf[] replies) {
+        int nodes = plan.parts().size();
+        long fences = IntStream.range(0, nodes)
+                .filter(i -> !client.protocol().isError(replies[i])
+                        && ValueParser.parse(replies[nodes + i]) instanceof Value.Number found
+                        && found.number() == 1)
+                .count();
+        ByteBuf all = ReplyJoins.join(spec, plan, Arrays.copyOf(replies, nodes), client);
+        if (fences == 0 || client.protocol().isError(all)) {
+            return all;
+        }
+        Value counted = ValueParser.parse(all);
+        all.release();
+        if (counted instanceof Value.Number keys) {
+            return client.writing(out -> out.integer(Math.max(0, keys.number() - fences)));
+        }
+        String text = KEYSPACE.matcher(counted.toString()).replaceFirst(line -> {
+            long keys = Long.parseLong(line.group(1)) - fences;
+            return keys > 0 ? "db0:keys=" + keys + "$2" : "";
+        });
+        return client.writing(out -> out.text(text));
+    }
+}

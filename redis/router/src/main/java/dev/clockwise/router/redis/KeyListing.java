@@ -1,0 +1,211 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * SCAN, KEYS and RANDOMKEY. They show only keys that a GET would find. A node may hold others, left from an earlier
+ * topology. Used in one event loop.
+ *
+ * <p>SCAN walks over one node after another. Its cursor has 63 bits: the node's own cursor, and a number for the
+ * node. Each topology has its own range of such numbers. A cursor of another topology begins the walk again: keys may have
+ * moved to a node that it has passed. So a scan misses no key, but it may show keys twice.
+ */
+final class KeyListing {
+
+    private static final int NODE_BITS = 21;
+    private static final int CURSOR_BITS = 42;
+
+    private final Planner planner;
+
+    /** The version for which {@link #firstNumber} was worked out. */
+    private long numbered = -1;
+
+    private int firstNumber;
+
+    KeyListing(Planner planner) {
+        this.planner = planner;
+    }
+
+    void scan(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+        Planner.awaitSwitch(table);
+        List<Node> nodes = Planner.everyNode(table);
+        long cursor;
+        try {
+            cursor = Long.parseUnsignedLong(request.argument(1).toString(StandardCharsets.US_ASCII));
+        } catch (NumberFormatException e) {
+            pending.error("ERR invalid cursor");
+            return;
+        }
+
+        int place = (int) (cursor & ((1 << NODE_BITS) - 1)) - firstNumber(table);
+        boolean goesOn = place >= 0 && place < nodes.size();
+        int index = goesOn ? place : 0;
+        long here = goesOn ? cursor >>> NODE_BITS : 0;
+        ByteBuf frame = request.frame().alloc().ioBuffer();
+        RespWriter out = new RespWriter(frame, RespWriter.RESP2).array(request.arguments());
+        for (int i = 0; i < request.arguments(); i++) {
+            if (i == 1) {
+                out.blob(Long.toString(here));
+            } else {
+                out.blob(request.argument(i));
+            }
+        }
+        JoinedReply reply = new JoinedReply(pending, replies -> translated(client, table, index, replies[0]), 1);
+        client.send(client.to(nodes.get(index)), reply.call(0, frame, true).countedAs(CommandKind.KEYLESS));
+    }
+
+    private ByteBuf translated(RedisClient client, RoutingTable table, int index, ByteBuf reply) {
+        List<ByteBuf> elements = ValueParser.elements(reply);
+        if (elements.size() != 2) {
+            return reply.retainedDuplicate();
+        }
+        long there = Long.parseUnsignedLong(ValueParser.parse(elements.get(0)).toString());
+        if (there >>> CURSOR_BITS != 0) {
+            return cursorTooLarge(client, there);
+        }
+        boolean last = there == 0 && index + 1 == table.active().size();
+        long at = there == 0 ? index + 1L : index;
+        long next = last ? 0 : (there << NODE_BITS) | (firstNumber(table) + at);
+        List<ByteBuf> keys = visible(table, table.active().get(index), elements.get(1));
+        return client.writing(out -> {
+            out.array(2).blob(Long.toUnsignedString(next)).array(keys.size());
+            keys.forEach(out::raw);
+        });
+    }
+
+    static ByteBuf cursorTooLarge(RedisClient client, long cursor) {
+        return client.writing(out -> out.error(
+                "ERR the cursor of a node is too large to be passed on (was " + Long.toUnsignedString(cursor) + ")"));
+    }
+
+    /** The number of a topology's first node in cursors. It is above 0, and the same in all routers. */
+    private int firstNumber(RoutingTable table) {
+        if (numbered != table.version()) {
+            numbered = table.version();
+            String servers = table.topology().epoch() + " "
+                    + table.active().stream().map(MovingKeys::server).toList();
+            long digest = Revision.digest(InternalCommand.bytes(servers));
+            firstNumber =
+                    1 + Math.floorMod(digest, (1 << NODE_BITS) - table.active().size());
+        }
+        return firstNumber;
+    }
+
+    void keys(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+        Planner.awaitSwitch(table);
+        List<Node> nodes = Planner.everyNode(table);
+        JoinedReply joined = new JoinedReply(pending, replies -> allVisible(client, table, replies), nodes.size());
+        for (int i = 0; i < nodes.size(); i++) {
+            Call call = joined.call(i, request.frame().retainedDuplicate(), true);
+            client.send(client.to(nodes.get(i)), call.countedAs(CommandKind.KEYLESS));
+        }
+    }
+
+    private ByteBuf allVisible(RedisClient client, RoutingTable table, ByteBuf[] replies) {
+        List<ByteBuf> keys = new ArrayList<>();
+        for (int i = 0; i < replies.length; i++) {
+            if (client.protocol().isError(replies[i])) {
+                return replies[i].retainedDuplicate();
+            }
+            keys.addAll(visible(table, table.active().get(i), replies[i]));
+        }
+        return ReplyJoins.array(keys, client);
+    }
+
+    private List<ByteBuf> visible(RoutingTable table, Node node, ByteBuf keys) {
+        return ReplyJoins.elements(keys).stream()
+                .filter(key -> isVisible(table, node, ValueParser.parse(key)))
+                .toList();
+    }
+
+    private boolean isVisible(RoutingTable table, Node node, Value key) {
+        return key instanceof Value.Text text && planner.serves(table, node, text.bytes(), KeyPolicy.Use.READ);
+    }
+
+    /** Draws a key at each node. If all that were drawn are hidden, it searches their nodes: nil must mean "no keys". */
+    void randomKey(RedisClient client, RoutingTable table, PendingReply pending) {
+        Planner.awaitSwitch(table);
+        List<NodeConnection> nodes =
+                Planner.everyNode(table).stream().map(client::to).toList();
+        client.awaitReplies();
+        List<CompletableFuture<Value>> draws = nodes.stream()
+                .map(node -> InternalCommand.send(node, "RANDOMKEY"))
+                .toList();
+        CompletableFuture<?> unused = Stages.all(draws).whenComplete((done, problem) -> {
+            List<Value> found = new ArrayList<>();
+            List<NodeConnection> unclear = new ArrayList<>();
+            for (int i = 0; i < nodes.size(); i++) {
+                Value key = draws.get(i)
+                        .exceptionally(failed -> new Value.Nothing())
+                        .join();
+                if (isVisible(table, nodes.get(i).node(), key)) {
+                    found.add(key);
+                } else if (key instanceof Value.Text) {
+                    unclear.add(nodes.get(i));
+                }
+            }
+            if (found.isEmpty() && problem != null) {
+                pending.error(InternalCommand.Failed.of(problem).error());
+            } else {
+                chooseOrSearch(client, table, found, unclear, "0", pending);
+            }
+        });
+    }
+
+    /** Replies with one of the keys found. If there is none, it scans on at the first of these nodes. */
+    private void chooseOrSearch(
+            RedisClient client,
+            RoutingTable table,
+            List<Value> found,
+            List<NodeConnection> nodes,
+            String cursor,
+            PendingReply pending) {
+        if (!found.isEmpty()) {
+            Value.Text key = (Value.Text) found.get(client.loop().random().nextInt(found.size()));
+            pending.complete(client.writing(out -> out.blob(key.bytes())));
+        } else if (nodes.isEmpty() || client.isClosed()) {
+            pending.complete(client.writing(RespWriter::nothing));
+        } else {
+            NodeConnection first = nodes.get(0);
+            CompletableFuture<?> unused = InternalCommand.send(first, "SCAN", cursor, "COUNT", "1000")
+                    .thenAccept(reply -> {
+                        List<Value> page = ((Value.Values) reply).values();
+                        String next = page.get(0).toString();
+                        List<Value> keys = new ArrayList<>(((Value.Values) page.get(1)).values());
+                        keys.removeIf(key -> !isVisible(table, first.node(), key));
+                        chooseOrSearch(
+                                client,
+                                table,
+                                keys,
+                                nodes.subList(next.equals("0") ? 1 : 0, nodes.size()),
+                                next,
+                                pending);
+                    })
+                    .exceptionally(problem -> {
+                        pending.error(InternalCommand.Failed.of(problem).error());
+                        return null;
+                    });
+        }
+    }
+}

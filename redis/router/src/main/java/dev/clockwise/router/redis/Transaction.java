@@ -1,0 +1,445 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's WATCH, MULTI and EXEC. The commands wait here, and leave together at EXEC, on a borrowed connection. So a
+ * transaction goes to the node that has its keys then, and a slow client cannot keep a move waiting. Only WATCH stays at a
+ * node. A watched transaction whose keys move counts as touched. Used in one event loop.
+ */
+final class Transaction {
+    /** The fewest versions in which movers take a key away and back: holding, plain, copying, holding, plain. */
+    private static final int THERE_AND_BACK = 5;
+
+    /** About what remembering a key or a command costs beside its bytes. */
+    private static final int OVERHEAD = 48;
+
+    private static final String DISCARDED = "EXECABORT Transaction discarded because of previous errors.";
+
+    private record Queued(
+            @SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
+
+    private final RedisClient client;
+    private final Planner planner;
+    private final HeldCommands held;
+
+    private List<Queued> queued = new ArrayList<>();
+
+    /** All keys that were watched or named. */
+    private List<byte[]> keys = new ArrayList<>();
+
+    private long bytes;
+
+    /** The node of these keys; null if there are none, or if the table has changed. */
+    private @Nullable Node node;
+
+    /** The connection that watches, or that is being opened for WATCH or EXEC. */
+    private @Nullable NodeConnection pinned;
+
+    /** The latest version under which the watch was good. */
+    private long version;
+
+    /** Between MULTI and EXEC. */
+    private boolean open;
+
+    private boolean watching;
+
+    /** HELLO has changed the protocol of the connection, so nobody else can use it. */
+    private boolean switched;
+
+    /** A command was refused, so EXEC will be refused too. */
+    private boolean spoiled;
+
+    /** A change of the topology has ended the watch, or has parted the keys. EXEC does nothing. */
+    private boolean moved;
+
+    Transaction(RedisClient client, Planner planner, HeldCommands held) {
+        this.client = client;
+        this.planner = planner;
+        this.held = held;
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    /** About how many bytes it holds. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** A command was refused, so an open transaction cannot be executed. */
+    void spoil() {
+        spoiled |= open;
+    }
+
+    void tableChanged(RoutingTable now) {
+        node = null;
+        NodeConnection to = pinned;
+        if (to == null) {
+            return;
+        }
+        if (watching && !isTouched(now, to)) {
+            version = now.version();
+            to.rename();
+        } else {
+            moved |= watching;
+            unpin();
+        }
+    }
+
+    /** Versions that this router has skipped may have moved a key away and back. A mover ends connections that are late. */
+    private boolean isTouched(RoutingTable now, NodeConnection to) {
+        return now.version() - version >= THERE_AND_BACK
+                || (now.version() > version && to.isClosed())
+                || !keys.stream().allMatch(key -> planner.serves(now, to.node(), key, KeyPolicy.Use.STAY));
+    }
+
+    /** Serves a request that belongs to the transaction. The request stays the caller's. */
+    void serve(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        if (open) {
+            switch (spec.name()) {
+                case "multi" -> pending.error("ERR MULTI calls can not be nested");
+                case "watch" -> pending.error("ERR WATCH inside MULTI is not allowed");
+                case "exec" -> exec(table, pending);
+                case "discard" -> cancel(pending);
+                default -> queue(table, spec, request, pending);
+            }
+        } else {
+            switch (spec.name()) {
+                case "multi" -> multi(pending);
+                case "watch" -> watch(table, spec, request, pending);
+                case "unwatch" -> cancel(pending);
+                default -> pending.error("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
+            }
+        }
+    }
+
+    private void multi(PendingReply pending) {
+        open = true;
+        answer(pending, "OK");
+    }
+
+    private void watch(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        Node at = nodeWith(table, spec, request);
+        if (at == null) {
+            answer(pending, "OK");
+            return;
+        }
+        NodeConnection to = connected(at);
+        remember(at, spec, request);
+        watching = true;
+        version = table.version();
+        client.awaitReplies();
+        Call call = new RelayedCall(pending, request.frame().retainedDuplicate(), false) {
+            @Override
+            protected void failed(Failure failure) {
+                to.abort(); // EXEC must not be done without it
+                super.failed(failure);
+            }
+        };
+        client.send(to, call.countedAs(CommandKind.KEYLESS));
+    }
+
+    /** A command between MULTI and EXEC. */
+    private void queue(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+        requireAllowed(spec, request);
+        remember(nodeWith(table, spec, request), spec, request);
+        bytes += request.frame().readableBytes() + OVERHEAD;
+        if (client.reserveOrEvict(0)) {
+            queued.add(new Queued(ByteBufUtil.getBytes(request.frame()), spec));
+            answer(pending, "QUEUED");
+        }
+    }
+
+    /** A command must need only one node, and must not change the connection: other clients use it later. */
+    private static void requireAllowed(CommandSpec spec, Request request) {
+        if (spec.name().equals("select")) {
+            LocalCommands.requireDatabaseZero(request);
+        }
+        boolean allowed = switch (spec.treatment()) {
+            case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
+            default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(spec.name());
+        };
+        if (!allowed) {
+            throw new RefusedException("ERR command '" + spec.name() + "' is refused in a transaction: "
+                    + spec.treatment().words() + ", and a transaction has one node");
+        }
+    }
+
+    /** The node of the keys so far; null if there are none, or if EXEC will do nothing. */
+    private @Nullable Node node(RoutingTable table) {
+        if (node == null && !moved && !keys.isEmpty()) {
+            node = planner.transactionNode(table, keys);
+            moved = node == null;
+        }
+        return node;
+    }
+
+    /** The same with the keys of one more command. */
+    private @Nullable Node nodeWith(RoutingTable table, CommandSpec spec, Request request) {
+        Node before = node(table);
+        return moved ? null : planner.transactionNode(table, spec, request, before);
+    }
+
+    private void remember(@Nullable Node at, CommandSpec spec, Request request) {
+        node = at;
+        for (byte[] key : planner.keysOf(spec, request)) {
+            keys.add(key);
+            bytes += key.length + OVERHEAD;
+        }
+    }
+
+    /** A connection that is ready or has failed. While it is opened, the request waits here: its keys may move meanwhile. */
+    private NodeConnection connected(Node at) {
+        FleetLoop loop = client.loop();
+        if (pinned == null) {
+            pinned = loop.pool().borrow(at, client.protocol());
+        }
+        NodeConnection to = pinned;
+        if (!to.isReady() && !to.isClosed()) {
+            CompletableFuture<?> unused = to.connectNow().thenRunAsync(() -> held.resume(client), loop.loop());
+            throw new HeldException();
+        }
+        return to;
+    }
+
+    private void exec(RoutingTable table, PendingReply pending) {
+        try {
+            Node at = spoiled ? null : node(table);
+            if (spoiled) {
+                pending.error(DISCARDED);
+            } else if (moved && watching) {
+                pending.complete(client.writing(RespWriter::nothingOfArray));
+            } else if (moved) {
+                pending.error("EXECABORT Transaction discarded because its keys are no longer at one node:"
+                        + " nothing was done; give them the same hash tag");
+            } else if (at != null) {
+                send(connected(at), pending);
+            } else if (queued.isEmpty()) {
+                pending.complete(client.writing(out -> out.array(0)));
+            } else {
+                Planner.awaitSwitch(table);
+                send(connected(planner.anyNode()), pending);
+            }
+        } catch (RefusedException refused) {
+            pending.error(DISCARDED + " " + refused.error());
+        }
+        reset();
+    }
+
+    /** Sends all from MULTI to EXEC. */
+    private void send(NodeConnection to, PendingReply pending) {
+        List<Queued> commands = queued;
+        Exec exec = new Exec(
+                to,
+                pending,
+                !switched,
+                commands.stream().anyMatch(each -> each.spec().isScript()));
+        pinned = null;
+        reset();
+        client.count(); // from here on the connection holds the commands
+        client.awaitReplies();
+        exec.sendBefore(InternalCommand.frame("MULTI"), CommandKind.KEYLESS);
+        for (int i = 0; i < commands.size(); i++) {
+            Queued command = commands.get(i);
+            ByteBuf frame = Unpooled.wrappedBuffer(command.frame());
+            if (command.spec().treatment() == Treatment.ELEMENT_SCAN) {
+                exec.scans.set(i);
+                frame = ElementScans.forServer(to.node(), frame);
+            }
+            exec.sendBefore(frame, command.spec().kind());
+        }
+        client.send(to, exec.countedAs(CommandKind.KEYLESS));
+    }
+
+    /** An EXEC on its way. Its reply gives the connection back. */
+    private final class Exec extends RelayedCall {
+        private final NodeConnection to;
+        private final PendingReply pending;
+        private final boolean reusable;
+
+        /** The error of a script can hold line ends, and then more bytes follow the reply. */
+        private final boolean scripted;
+
+        /** The places of HSCAN, SSCAN and ZSCAN among the commands. */
+        private final BitSet scans = new BitSet(0);
+
+        /** The first error of a command before it. The client was told QUEUED, so it hears of the error now. */
+        private String cause = "";
+
+        /** Whether the node has accepted MULTI. Else it has taken each command by itself. */
+        private boolean begun;
+
+        Exec(NodeConnection to, PendingReply pending, boolean reusable, boolean scripted) {
+            super(pending, InternalCommand.frame("EXEC"), false);
+            this.to = to;
+            this.pending = pending;
+            this.reusable = reusable;
+            this.scripted = scripted;
+        }
+
+        void sendBefore(ByteBuf frame, CommandKind kind) {
+            Call call = new OwnCall(
+                    frame,
+                    reply -> {
+                        if (to.protocol().isError(reply)) {
+                            note(Failure.shown(
+                                    reply.toString(StandardCharsets.UTF_8).substring(1)));
+                        }
+                        begun |= cause.isEmpty();
+                    },
+                    failure -> {
+                        note(failure.error());
+                        if (!to.isClosed()) {
+                            to.abort(); // the others must not be done without it
+                        }
+                    });
+            to.send(call.countedAs(kind));
+        }
+
+        private void note(String error) {
+            cause = cause.isEmpty() ? error : cause;
+        }
+
+        @Override
+        protected void answered(ByteBuf reply) {
+            giveBack(to, reusable && !(scripted && mayHoldError(reply)), reply);
+            if (!begun) {
+                reply.release();
+                pending.error(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
+                        + "), so the commands may have been done one by one: allow MULTI there");
+            } else if (!cause.isEmpty()
+                    && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
+                reply.release();
+                pending.error(DISCARDED + " " + cause);
+            } else if (scans.isEmpty()) {
+                super.answered(reply);
+            } else {
+                pending.complete(() -> ElementScans.forClient(client, to.node(), reply, scans));
+                reply.release();
+            }
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            to.abort();
+            note(failure.error());
+            pending.error(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + cause);
+        }
+    }
+
+    private static boolean mayHoldError(ByteBuf reply) {
+        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(InternalCommand.bytes("\r\n-")), reply.slice()) >= 0;
+    }
+
+    /** DISCARD or UNWATCH. The reply waits until the connection is back, so that the client's next WATCH can use it. */
+    private void cancel(PendingReply pending) {
+        client.awaitReplies();
+        unpin(() -> answer(pending, "OK"));
+        reset();
+    }
+
+    /** Nothing is open or watched any more, and what is still queued is not done. */
+    void reset() {
+        unpin();
+        open = false;
+        watching = false;
+        spoiled = false;
+        moved = false;
+        switched = false;
+        node = null;
+        queued = new ArrayList<>();
+        keys = new ArrayList<>();
+        bytes = 0;
+    }
+
+    private void unpin() {
+        unpin(() -> {});
+    }
+
+    /** Ends the watch at the node, and gives the connection back. */
+    private void unpin(Runnable then) {
+        NodeConnection to = pinned;
+        pinned = null;
+        if (to != null && watching) {
+            boolean reusable = !switched;
+            to.send(new OwnCall(
+                    InternalCommand.frame("UNWATCH"),
+                    reply -> {
+                        giveBack(to, reusable, reply);
+                        then.run();
+                    },
+                    failure -> {
+                        to.abort();
+                        then.run();
+                    }));
+            to.rename();
+            return;
+        }
+        if (to != null) {
+            to.close();
+        }
+        then.run();
+    }
+
+    private void giveBack(NodeConnection to, boolean reusable, ByteBuf lastReply) {
+        if (to.protocol().isError(lastReply) || !reusable) {
+            to.close();
+        } else {
+            client.loop().pool().giveBack(to);
+        }
+    }
+
+    /** The client speaks another version of RESP from now on. The node that watches for it must do so too. */
+    void speak(int protocol) {
+        NodeConnection to = pinned;
+        if (to != null) {
+            switched = true;
+            to.send(new OwnCall(
+                    InternalCommand.frame("HELLO", Integer.toString(protocol)), reply -> {}, failure -> to.abort()));
+        }
+    }
+
+    private void answer(PendingReply pending, String word) {
+        pending.complete(client.writing(out -> out.simple(word)));
+    }
+
+    /** The client is gone. */
+    void close() {
+        queued = new ArrayList<>();
+        keys = new ArrayList<>();
+        if (pinned != null) {
+            pinned.abort();
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package dev.clockwise.router.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.testkit.TestClient;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A client sends commands and closes without reading. As at Redis, all of them run. */
+class DepartedClientsTest extends OnTwoServers {
+
+    @ParameterizedTest
+    @CsvSource({"100, false", "100, true", "1000, false"})
+    void allItsCommandsRun(int commands, boolean resets) throws Exception {
+        route(firstPort);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port())) {
+            socket.setSoLinger(resets, 0);
+            String request = new String(TestClient.request(TestClient.words("INCR n")), StandardCharsets.UTF_8);
+            socket.getOutputStream().write(request.repeat(commands).getBytes(StandardCharsets.UTF_8));
+        }
+        eventually(() -> assertThat(value(first, "GET n")).hasToString(Integer.toString(commands)));
+        eventually(() -> assertThat(fleet.router().clients().all()).isEmpty());
+    }
+}

@@ -1,0 +1,101 @@
+package dev.clockwise.router.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions and blocking commands borrow a connection to a node, and give it back clean. */
+class BorrowedConnectionsTest extends OnTwoServers {
+
+    @BeforeEach
+    void start() throws Exception {
+        route(firstPort);
+    }
+
+    private static String inTransaction(TestClient client, String command) throws IOException {
+        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        assertThat(client.ask(command)).isEqualTo(QUEUED);
+        return client.ask("EXEC");
+    }
+
+    @Test
+    void moreIdleClientsThanTheNodeAdmitsAreAllServed() throws Exception {
+        assertThat(first.ask("CONFIG SET maxclients 200")).isEqualTo(OK);
+        for (int i = 0; i < 250; i++) {
+            TestClient client = client(); // stays open and idle until the test ends
+            assertThat(inTransaction(client, "RPUSH list element")).isEqualTo("*1\r\n:1\r\n");
+            assertThat(client.ask("BLPOP list 0")).contains("element");
+        }
+        assertThat(count(first, "rejected_connections")).isZero();
+        assertThat(count(first, "total_connections_received")).isLessThan(25); // they are used again
+    }
+
+    @Test
+    void idleConnectionsAreClosedAndThoseInUseAreNot() throws Exception {
+        TestClient watching = client();
+        assertThat(watching.ask("WATCH k")).isEqualTo(OK);
+        TestClient waiting = client();
+        send(waiting, "BRPOP other 0");
+        for (int i = 0; i < 5; i++) {
+            send(client(), "BLPOP list 0");
+        }
+        awaitBlocked(first, 6);
+        assertThat(first.ask("RPUSH list 1 2 3 4 5")).isEqualTo(":5\r\n");
+        assertThat(inTransaction(client(), "INCR n")).isEqualTo("*1\r\n:1\r\n");
+        eventually(() -> assertThat(first.ask("CLIENT LIST")).doesNotContain("cmd=blpop", "cmd=exec"));
+        assertThat(inTransaction(watching, "RPUSH other element")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(reply(waiting)).contains("element");
+    }
+
+    @Test
+    void aClientLeavesNothingBehindForTheNext() throws Exception {
+        List<TestClient> oneOfEachLoop = List.of(client(), client());
+        for (String commands : List.of(
+                "WATCH k",
+                "WATCH k,QUIT",
+                "WATCH k,UNWATCH",
+                "WATCH k,RESET",
+                "WATCH k,EXEC,QUIT",
+                "WATCH k,MULTI,DISCARD",
+                "WATCH k,MULTI,UNWATCH,QUIT",
+                "WATCH k,MULTI,NONSENSE,EXEC",
+                "WATCH k,HELLO 3,UNWATCH",
+                "WATCH k,HELLO 3,MULTI,EXEC",
+                "WATCH k,HELLO 3,RESET",
+                "HELLO 3,BLPOP none 0.01",
+                "MULTI,SET none 1,QUIT",
+                "MULTI,SET none 1,RESET",
+                "MULTI,SET none 1,EXEC now,QUIT")) {
+            TestClient earlier = client();
+            for (String command : commands.split(",", -1)) {
+                assertThat(earlier.ask(command)).isNotEmpty();
+            }
+            assertThat(first.ask("INCR k")).startsWith(":");
+            for (TestClient next : oneOfEachLoop) {
+                assertThat(inTransaction(next, "GET none")).as(commands).isEqualTo("*1\r\n" + NULL);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransactionCannotSelectAnotherDatabase(boolean afterAKey) throws Exception {
+        TestClient client = client();
+        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        if (afterAKey) {
+            assertThat(client.ask("INCR n")).isEqualTo(QUEUED);
+        }
+        assertThat(client.ask("SELECT 1")).startsWith("-ERR");
+        assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+        assertThat(inTransaction(client, "SELECT 0")).isEqualTo("*1\r\n" + OK);
+        assertThat(inTransaction(client, "INCR n")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(client.ask("GET n")).isEqualTo("$1\r\n1\r\n");
+    }
+}

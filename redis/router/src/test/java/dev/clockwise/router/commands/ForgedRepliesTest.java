@@ -1,0 +1,103 @@
+package dev.clockwise.router.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.testkit.TestClient;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Redis 7.0 copies line ends from a script into its error. No other command gets the rest of that error. */
+class ForgedRepliesTest extends OnTwoServers {
+
+    private static final String VALUE = "$1\r\nv\r\n";
+
+    private TestClient start() throws Exception {
+        route(firstPort);
+        TestClient client = client();
+        assertThat(client.ask("SET k v")).isEqualTo(OK);
+        return client;
+    }
+
+    private static String faulty(String rest) {
+        return "#!lua\t\"a\\r\\n" + rest + "\"\nx";
+    }
+
+    /** One write, so that all commands are on their way before the first reply. */
+    private static void pipeline(TestClient client, String... lines) throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (String line : lines) {
+            all.writeBytes(TestClient.request(TestClient.words(line)));
+        }
+        client.send(all.toByteArray());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void theNextCommandGetsItsOwnReply(int version) throws Exception {
+        TestClient client = start();
+        assertThat(client.ask("HELLO " + version)).contains("proto");
+        int count = 0;
+        for (String rest : List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
+            String script = faulty(rest);
+            for (String command : List.of(
+                    "EVAL " + script + " 1 k",
+                    "EVAL_RO " + script + " 0",
+                    "EVAL error({err='a\\r\\n" + rest + "'}) 1 k",
+                    "SCRIPT LOAD " + script,
+                    "FUNCTION LOAD " + script)) {
+                pipeline(client, command, "INCR n", "EVAL return(7) 1 k", "GET k");
+                assertThat(reply(client)).startsWith("-").doesNotContain("OUTCOMEUNKNOWN");
+                count++;
+                assertThat(reply(client)).isEqualTo(":" + count + "\r\n");
+                assertThat(reply(client)).isEqualTo(":7\r\n");
+                assertThat(reply(client)).isEqualTo(VALUE);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+forged", "garbage", "*2"})
+    void theNextTransactionGetsItsOwnReplies(String rest) throws Exception {
+        TestClient client = start();
+        pipeline(client, "MULTI", "EVAL " + faulty(rest) + " 1 k", "EXEC", "MULTI", "GET k", "EXEC");
+        assertThat(reply(client) + reply(client) + reply(client)).startsWith(OK + QUEUED + "*1\r\n-ERR");
+        assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(OK + QUEUED + "*1\r\n" + VALUE);
+    }
+
+    @Test
+    void aNodeThatRefusesPingRunsScriptsAndForgesNothing() throws Exception {
+        TestClient client = start();
+        assertThat(first.ask("ACL SETUSER default -ping")).isEqualTo(OK);
+        pipeline(client, "EVAL return(7) 1 k", "INCR n", "EVAL " + faulty("-NOPERM\\r\\n+forged") + " 1 k", "GET k");
+        assertThat(reply(client) + reply(client) + reply(client)).startsWith(":7\r\n:1\r\n-ERR");
+        assertThat(reply(client)).isEqualTo(VALUE);
+    }
+
+    @Test
+    void aBusyNodeRefusesScriptsAndServesLater() throws Exception {
+        TestClient client = start();
+        assertThat(first.ask("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
+        closedLater(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
+        eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
+        pipeline(client, "EVAL return(7) 1 k", "GET k", "INCR n");
+        assertThat(List.of(reply(client), reply(client), reply(client)))
+                .allSatisfy(reply -> assertThat(reply).startsWith("-BUSY"));
+        assertThat(client.ask("SCRIPT KILL")).isEqualTo(OK);
+        eventually(() -> assertThat(client.ask("GET k")).isEqualTo(VALUE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+ping", "-ping"})
+    void aLongForgedErrorKeepsTheSharedConnection(String right) throws Exception {
+        TestClient client = start();
+        assertThat(first.ask("ACL SETUSER default " + right)).isEqualTo(OK);
+        pipeline(client, "EVAL " + faulty("-".repeat(300_000)) + " 1 k", "INCR n");
+        assertThat(reply(client)).startsWith("-");
+        assertThat(reply(client)).isEqualTo(":1\r\n");
+    }
+}

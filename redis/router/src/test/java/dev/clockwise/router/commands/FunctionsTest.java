@@ -1,0 +1,89 @@
+package dev.clockwise.router.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.Warnings;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Nodes get the functions that they lack. Other code under the same name is told, and never spread. */
+class FunctionsTest extends OnTwoServers {
+
+    @BeforeEach
+    void needsFunctions() throws IOException {
+        assumeTrue(serversKnow("FUNCTION"));
+        Warnings.take();
+    }
+
+    /** Loads a library with one function of the same name. */
+    private static void load(TestClient talk, String name, int result) throws IOException {
+        String code = "#!lua name=" + name + "\nredis.register_function('" + name + "', function() return " + result
+                + " end)";
+        talk.send("FUNCTION", "LOAD", "REPLACE", code);
+        assertThat(reply(talk)).startsWith("$");
+    }
+
+    private static void awaitResult(TestClient server, String function, int result) {
+        eventually(() -> assertThat(server.ask("FCALL " + function + " 0")).isEqualTo(":" + result + "\r\n"));
+    }
+
+    private void awaitConnections() {
+        fleet.router()
+                .fleet()
+                .inEachLoop(loop -> Stages.all(loop.table().active().stream()
+                        .map(node -> loop.to(node).connectNow())
+                        .toList()))
+                .join();
+    }
+
+    @Test
+    void otherCodeAtAJoiningNodeIsTold() throws Exception {
+        route(firstPort);
+        TestClient client = client();
+        load(client, "price", 2);
+        load(second, "price", 1);
+        apply(Change.NODE_JOINS);
+        Warnings.await("library 'price'", "\"a\"", "\"b\"", "FUNCTION LOAD REPLACE");
+        awaitResult(first, "price", 2);
+        load(client, "price", 2);
+        awaitResult(second, "price", 2);
+    }
+
+    @Test
+    void codeOnWhichNodesDifferIsNotSpread() throws Exception {
+        route(firstPort, secondPort);
+        TestClient client = client();
+        load(client, "price", 2);
+        load(client, "tax", 3);
+        load(first, "price", 1);
+        awaitConnections();
+        RedisServer joining = closedLater(RedisServer.start());
+        TestClient third = closedLater(joining.connect());
+        fleet.change(fleet.topology().plus(TestFleet.node('c', joining.port())));
+        awaitResult(third, "tax", 3);
+        assertThat(third.ask("FCALL price 0")).startsWith("-ERR Function not found");
+        Warnings.await("library 'price'", "\"c\"");
+    }
+
+    @Test
+    void aNodeThatRestartsEmptyGetsFunctionsAndScriptsBack() throws Exception {
+        RedisServer before = closedLater(RedisServer.start());
+        route(before.port(), secondPort);
+        TestClient client = client();
+        load(client, "price", 2);
+        Object script = value(client, "SCRIPT LOAD return(7)");
+        awaitConnections();
+        before.close();
+        TestClient restarted =
+                closedLater(closedLater(RedisServer.start(before.port())).connect());
+        awaitResult(restarted, "price", 2);
+        eventually(() -> assertThat(restarted.ask("EVALSHA " + script + " 0")).isEqualTo(":7\r\n"));
+    }
+}

@@ -1,0 +1,152 @@
+package dev.clockwise.router.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A pipeline has the effect that it has at Redis, also when it ends early, resets or loses its node. */
+class PipelineOrderTest {
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static byte[] lines(String commands) {
+        return commands.replace(";", "\r\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Does what {@code printf … | nc -N} does. */
+    private static String sendAndEnd(int port, String commands) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(lines(commands));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    @Test
+    void aHalfClosedClientGetsWhatRedisGives() throws Exception {
+        try (RedisServer alone = RedisServer.start();
+                TestFleet fleet = TestFleet.ofServers(folder, 2)) {
+            for (String commands : List.of(
+                    "INCR n;".repeat(1000),
+                    "",
+                    "MULTI;INCR n;EXEC;MGET n a b c;",
+                    "MULTI;INCR n;",
+                    "GET n;INCR n",
+                    "RPUSH q a;BLPOP q 0;INCR n;",
+                    "INCR n;BLPOP q 0;INCR n;",
+                    "RPUSH q b;LLEN q;GET n;",
+                    "SUBSCRIBE news;")) {
+                assertThat(sendAndEnd(fleet.port(), commands))
+                        .as("%.40s", commands)
+                        .isEqualTo(sendAndEnd(alone.port(), commands));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RESET", "HELLO 2"})
+    void aWriteDoesNotOvertakeAcrossAChangeOfTheConnection(String change) throws Exception {
+        try (TestFleet fleet = TestFleet.ofServers(folder, 1);
+                TestClient client = fleet.talk()) {
+            for (int round = 0; round < 50; round++) {
+                client.send(lines("HELLO 3;SET k " + "first".repeat(8000) + ";" + change + ";SET k second;"));
+                for (int i = 0; i < 4; i++) {
+                    assertThat(client.read()[0]).isNotEqualTo((byte) '-');
+                }
+                assertThat(client.ask("STRLEN k")).isEqualTo(":6\r\n");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LRANGE q 0 -1", "KEYS q", "SCAN 0", "DBSIZE"})
+    void aReadIsNotSentAgainAfterALaterWriteOfItsClient(String read) throws Exception {
+        try (RedisServer server = RedisServer.start();
+                FaultProxy line = FaultProxy.start(server.port());
+                TestFleet fleet = TestFleet.of(folder, List.of(line.port()), Duration.ofSeconds(30));
+                TestClient direct = server.connect();
+                TestClient client = fleet.talk()) {
+            assertThat(client.ask("RPUSH q a")).isEqualTo(":1\r\n");
+            line.become(Fault.MUTE);
+            client.send(lines(read + ";DEL q;LLEN q;"));
+            await().untilAsserted(
+                            () -> assertThat(direct.ask("INFO commandstats")).contains("cmdstat_llen"));
+            server.signal("STOP");
+            line.become(Fault.NONE);
+            line.resetAll();
+            server.signal("CONT");
+
+            assertThat(client.read()).asString(StandardCharsets.US_ASCII).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(client.read()).asString(StandardCharsets.US_ASCII).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(client.readNumber())
+                    .as("nothing came after this read, so it is sent again")
+                    .isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
+    @Tag("long")
+    void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
+        try (RedisServer server = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(1));
+                TestClient client = fleet.talk()) {
+            assertThat(client.ask(command)).isEqualTo("*-1\r\n");
+            server.signal("STOP");
+            try {
+                assertThat(client.ask(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*");
+            } finally {
+                server.signal("CONT");
+            }
+        }
+    }
+
+    @Test
+    void aClientThatLeftBeforeItsCommandBlockedDoesNotWaitForElements() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
+                TestClient direct = server.connect()) {
+            try (TestClient worker = fleet.talk()) {
+                worker.send("BLPOP", "q", "0");
+            }
+            await().untilAsserted(
+                            () -> assertThat(direct.ask("INFO all")).contains("cmdstat_blpop:", "\nblocked_clients:0"));
+            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+        }
+    }
+
+    @Test
+    void aBlockedClientIsSeenToLeaveBehindALongPipeline() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
+                TestClient direct = server.connect()) {
+            try (TestClient worker = fleet.talk()) {
+                worker.send("BLPOP", "q", "0");
+                await().until(() -> direct.ask("INFO clients").contains("\nblocked_clients:1"));
+                worker.send(lines("PING;".repeat(100_000)));
+            }
+            await().until(() -> direct.ask("INFO clients").contains("\nblocked_clients:0"));
+            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+        }
+    }
+}

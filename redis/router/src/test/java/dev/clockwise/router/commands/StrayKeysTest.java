@@ -1,0 +1,103 @@
+package dev.clockwise.router.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.resp.Value;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients see neither the fence nor a stray key: a key on a node that does not own it. */
+class StrayKeysTest extends OnTwoServers {
+
+    private TestClient start(int version) throws Exception {
+        route(firstPort, secondPort);
+        fill(first, keyOf("b"));
+        fill(second, keyOf("a"));
+        TestClient client = client();
+        assertThat(client.ask("HELLO " + version)).contains("proto");
+        return client;
+    }
+
+    private static void fill(TestClient server, String tag) throws IOException {
+        StringBuilder command = new StringBuilder("MSET " + Fence.KEY + " 1");
+        for (int i = 0; i < 3000; i++) {
+            command.append(' ').append(tag).append(i).append(" stray");
+        }
+        assertThat(server.ask(command.toString())).isEqualTo(OK);
+    }
+
+    /** Writes a key at each node. Each has a stray twin at the other node. */
+    private List<String> write(TestClient client) throws IOException {
+        List<String> keys = List.of(keyOf("a") + 7, keyOf("b") + 7);
+        for (String key : keys) {
+            assertThat(client.ask("SET " + key + " real")).isEqualTo(OK);
+        }
+        return keys;
+    }
+
+    private static List<Value> elements(Value array) {
+        return ((Value.Values) array).values();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void keysHidesThem(int version) throws Exception {
+        TestClient client = start(version);
+        List<String> keys = write(client);
+        assertThat(elements(value(client, "KEYS *"))).map(Value::toString).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void scanHidesThem(int version) throws Exception {
+        TestClient client = start(version);
+        List<String> keys = write(client);
+        List<Value> found = new ArrayList<>();
+        String cursor = "0";
+        do {
+            List<Value> page = elements(value(client, "SCAN " + cursor + " COUNT 200"));
+            cursor = page.get(0).toString();
+            found.addAll(elements(page.get(1)));
+        } while (!cursor.equals("0"));
+        assertThat(found).map(Value::toString).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void randomKeyFindsTheOneRealKey(int version) throws Exception {
+        TestClient client = start(version);
+        assertThat(client.ask("RANDOMKEY")).isEqualTo(version == 2 ? NULL : "_\r\n");
+        for (String key : List.of(keyOf("a"), keyOf("b"))) {
+            assertThat(client.ask("SET " + key + " real")).isEqualTo(OK);
+            assertThat(value(client, "RANDOMKEY")).hasToString(key);
+            assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");
+        }
+    }
+
+    @Test
+    void theFenceOfTheOnlyNodeIsHidden() throws Exception {
+        route(firstPort);
+        assertThat(first.ask("SET " + Fence.KEY + " 1")).isEqualTo(OK);
+        TestClient client = client();
+        assertThat(value(client, "KEYS *")).hasToString("[]");
+        assertThat(value(client, "SCAN 0")).hasToString("[0, []]");
+        assertThat(client.ask("RANDOMKEY")).isEqualTo(NULL);
+    }
+
+    @Test
+    void randomKeyIsNotNilWhileANodeDoesNotAnswer() throws Exception {
+        FaultProxy network = closedLater(FaultProxy.start(secondPort));
+        network.become(Fault.REFUSING);
+        route(firstPort, network.port());
+        assertThat(client().ask("RANDOMKEY")).startsWith("-NODEDOWN");
+    }
+}

@@ -1,0 +1,112 @@
+package dev.clockwise.router.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetEvents;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that runs an endless script is busy, not down. Clients can end the script. */
+class BusyNodeTest extends OnTwoServers {
+
+    /** With tabs, so that it is one word. */
+    private static final String ENDLESS = "while\ttrue\tdo\tend";
+
+    private final List<NodeState> states = new CopyOnWriteArrayList<>();
+
+    private void start(Duration replyTimeout) throws Exception {
+        assertThat(first.ask("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
+        FleetEvents events = new FleetEvents() {
+            @Override
+            public void onNode(Node node, NodeState before, NodeState now, String why) {
+                states.add(now);
+            }
+        };
+        route(
+                replyTimeout,
+                options -> options.withPolicy(FailurePolicy.REROUTE)
+                        .withChecks(new Checks(Checks.SHORTEST, 3, 3))
+                        .plus(events),
+                firstPort,
+                secondPort);
+        assertThat(client().ask("SET " + keyOf("a") + " before")).isEqualTo(OK);
+    }
+
+    /** Starts a SCRIPT or a FUNCTION at node a, and waits until the node is busy. */
+    private void run(String kind, TestClient caller) throws IOException {
+        assumeTrue(serversKnow(kind), "Redis 6.2 has no functions");
+        if (kind.equals("FUNCTION")) {
+            String library = "#!lua\tname=endless\nredis.register_function('f',function()" + ENDLESS + "\tend)";
+            assertThat(caller.ask("FUNCTION LOAD " + library)).contains("endless");
+            send(caller, "FCALL f 1 " + keyOf("a"));
+        } else {
+            send(caller, "EVAL " + ENDLESS + " 1 " + keyOf("a"));
+        }
+        eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
+    }
+
+    private void assertBusyAndNotDown() throws IOException {
+        long checks = count(second, "cmdstat_ping");
+        eventually(() -> assertThat(count(second, "cmdstat_ping")).isGreaterThan(checks + 5));
+        for (int version : new int[] {2, 2, 3, 3}) {
+            TestClient client = client();
+            assertThat(client.ask("HELLO " + version)).contains("proto");
+            assertThat(client.ask("SET " + keyOf("a") + " meanwhile")).startsWith("-BUSY");
+            assertThat(client.ask("BLPOP " + keyOf("a") + "list 0")).startsWith("-BUSY");
+            assertThat(client.ask("GET " + keyOf("b"))).doesNotStartWith("-");
+        }
+        assertThat(states).doesNotContain(NodeState.DOWN);
+        assertThat(second.ask("DBSIZE")).as("keys at the stand-in").isEqualTo(":0\r\n");
+    }
+
+    private void assertKilled(String kind, TestClient client) throws IOException {
+        assertThat(client.ask(kind + " KILL")).isEqualTo(OK);
+        eventually(() -> assertThat(client.ask("GET " + keyOf("a"))).contains("before"));
+        assertThat(client.ask(kind + " KILL")).startsWith("-NOTBUSY");
+        assertThat(states).doesNotContain(NodeState.DOWN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SCRIPT", "FUNCTION"})
+    void theScriptCameDirectly(String kind) throws Exception {
+        start(Duration.ofSeconds(5));
+        run(kind, closedLater(new TestClient(firstPort)));
+        assertBusyAndNotDown();
+        assertKilled(kind, client());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SCRIPT", "FUNCTION"})
+    void theKillDoesNotWaitBehindTheScript(String kind) throws Exception {
+        start(Duration.ofSeconds(5));
+        List<TestClient> clients = List.of(client(), client(), client());
+        run(kind, clients.get(0));
+        assertKilled(kind, clients.get(2)); // of the same loop as the caller
+        assertThat(reply(clients.get(0))).contains("killed by user");
+    }
+
+    /** One of the two loops also carries the checks. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    @Tag("long")
+    void theScriptCameThroughTheRouterAndItsReplyIsLate(int loop) throws Exception {
+        start(Duration.ofSeconds(1));
+        TestClient caller = List.of(client(), client()).get(loop);
+        run("SCRIPT", caller);
+        assertThat(reply(caller)).startsWith("-OUTCOMEUNKNOWN");
+        assertBusyAndNotDown();
+        assertKilled("SCRIPT", caller);
+    }
+}

@@ -1,0 +1,214 @@
+package dev.clockwise.router.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A write with an unknown outcome never undoes a later write. */
+@Tag("every-redis")
+@Tag("long")
+class LateBytesTest {
+    private static final String OK = "+OK\r\n";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final RedisServer node = RedisServer.start();
+    private final TestClient direct = node.connect();
+    private final FaultProxy network = FaultProxy.start(node.port());
+    private final List<TestClient> clients = new ArrayList<>();
+
+    LateBytesTest() throws IOException, InterruptedException {}
+
+    @AfterEach
+    void stop() throws IOException {
+        for (TestClient client : clients) {
+            client.close();
+        }
+        network.close();
+        direct.close();
+        node.close();
+    }
+
+    private TestFleet fleet() throws IOException {
+        return TestFleet.of(folder, List.of(network.port()), options -> options.withChecks(new Checks(null, 2, 2)));
+    }
+
+    private TestClient client(TestFleet fleet) throws IOException {
+        TestClient client = fleet.talk();
+        clients.add(client);
+        return client;
+    }
+
+    private static String read(TestClient client) throws IOException {
+        return new String(client.read(), StandardCharsets.UTF_8);
+    }
+
+    private TestClient transaction(TestFleet fleet, String value) throws IOException {
+        TestClient client = client(fleet);
+        assertThat(client.ask("WATCH other")).as("it gets its connection").isEqualTo(OK);
+        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        assertThat(client.ask("SET k " + value)).isEqualTo("+QUEUED\r\n");
+        return client;
+    }
+
+    private List<TestClient> stranded(TestFleet fleet, int count) throws IOException {
+        List<TestClient> old = new ArrayList<>();
+        while (old.size() < count) {
+            old.add(transaction(fleet, "old"));
+        }
+        network.afflictPresent(Fault.DEAF);
+        return old;
+    }
+
+    private static void executeInVain(List<TestClient> old) throws IOException {
+        for (TestClient client : old) {
+            client.send("EXEC");
+        }
+        for (TestClient client : old) {
+            assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN");
+        }
+    }
+
+    private void lateBytesChangeNothing() throws IOException {
+        assertThat(direct.ask("CLIENT LIST")).as("old transactions at the node").doesNotContain(" cmd=watch ");
+        network.become(Fault.NONE);
+        assertThat(direct.ask("GET k")).contains("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void fortyTransactionsArriveAfterANewerWrite(int version) throws Exception {
+        try (TestFleet fleet = fleet()) {
+            executeInVain(stranded(fleet, 40));
+            TestClient client = client(fleet);
+            client.ask("HELLO " + version);
+            await().until(() -> client.ask("SET k new").equals(OK));
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void theServerGetsAnotherAddressMeanwhile() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            List<TestClient> old = stranded(fleet, 1);
+            network.become(Fault.DEAF);
+            executeInVain(old);
+            fleet.change(fleet.topology().with(TestFleet.node('a', node.port())));
+            TestClient client = client(fleet);
+            await().until(() -> client.ask("SET k new").equals(OK));
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void anOpenTransactionOfAnotherEventLoopWaitsToo() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            List<TestClient> old = stranded(fleet, 1);
+            TestClient client = transaction(fleet, "new");
+            executeInVain(old);
+            assertThat(client.ask("EXEC")).isEqualTo("*1\r\n" + OK);
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void aWriteTimesOutOnAConnectionThatStillBringsReplies() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            TestClient slow = client(fleet);
+            assertThat(slow.ask("SETRANGE big 3000000 x")).startsWith(":");
+            String id = direct.ask("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
+            assertThat(id).startsWith("\nid=");
+            network.afflictPresent(Fault.slow(Duration.ofMillis(100), 1 << 30));
+            slow.send("GETSET", "big", "old");
+            assertThat(read(slow)).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(transaction(fleet, "new").ask("EXEC")).isEqualTo("*1\r\n" + OK);
+            assertThat(direct.ask("CLIENT LIST")).doesNotContain(id);
+        }
+    }
+
+    private void forbidKill() throws IOException {
+        assertThat(direct.ask("ACL SETUSER default -client +client|info +client|setname +client|list +client|tracking"))
+                .isEqualTo(OK);
+    }
+
+    @Test
+    void aNodeThatRefusesTheKillServesOnlyWhenTheConnectionIsGone() throws Exception {
+        forbidKill();
+        try (TestFleet fleet = fleet()) {
+            executeInVain(stranded(fleet, 1));
+            TestClient client = client(fleet);
+            client.ask("HELLO 3");
+            assertThat(client.ask("SET k new")).startsWith("-NODEDOWN").contains("+client|kill");
+            network.become(Fault.NONE);
+            await().until(() -> client.ask("SET k new").equals(OK));
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void aClientThatLeavesWhileBlockedStallsNobody() throws Exception {
+        forbidKill();
+        try (TestFleet fleet = fleet()) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
+            socket.setSoLinger(true, 0);
+            try (TestClient blocked = new TestClient(socket)) {
+                blocked.send("BLPOP", "q", "0");
+                await().until(() -> direct.ask("CLIENT LIST").contains("cmd=blpop"));
+                network.afflictPresent(Fault.DEAF);
+            }
+            await().until(() -> fleet.router().clients().all().isEmpty());
+            assertThat(transaction(fleet, "new").ask("EXEC")).isEqualTo("*1\r\n" + OK);
+        }
+    }
+
+    @Test
+    void aNodeThatTakesNoMoreConnectionsStillServes() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            List<TestClient> old = stranded(fleet, 1);
+            TestClient client = client(fleet);
+            client.ask("HELLO 3");
+            assertThat(client.ask("SET k first")).isEqualTo(OK);
+            assertThat(direct.ask("CONFIG SET maxclients 1")).isEqualTo(OK);
+            executeInVain(old);
+            assertThat(client.ask("SET k new")).isEqualTo(OK);
+            lateBytesChangeNothing();
+        }
+    }
+
+    @Test
+    void theCommandOfAClientThatLeftDuringAnOutageTakesNoLaterJob() throws Exception {
+        try (TestFleet fleet = fleet()) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
+            socket.setSoLinger(true, 0);
+            try (TestClient blocked = new TestClient(socket)) {
+                blocked.send("BLPOP", "q", "0");
+                await().until(() -> direct.ask("CLIENT LIST").contains("cmd=blpop"));
+                network.afflictPresent(Fault.DEAF);
+            }
+            await().until(() -> !direct.ask("CLIENT LIST").contains("cmd=blpop"));
+            assertThat(direct.ask("RPUSH q job")).isEqualTo(":1\r\n");
+            assertThat(direct.ask("LLEN q")).isEqualTo(":1\r\n");
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package dev.clockwise.router.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What clients see of a router that reroutes, while nodes stop and go on, and what remains at the nodes. */
+@Tag("long")
+@Tag("every-redis")
+class RerouteTest {
+
+    private static final String OK = "+OK\r\n";
+    private static final String NULL = "$-1\r\n";
+
+    private final List<RedisServer> servers = new ArrayList<>();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private TestFleet fleet;
+    private TestClient client;
+
+    @BeforeEach
+    void start() throws Exception {
+        List<Integer> ports = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            RedisServer server = RedisServer.start();
+            servers.add(server);
+            ports.add(server.port());
+        }
+        fleet = TestFleet.of(
+                folder,
+                ports,
+                options ->
+                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
+        client = fleet.talk();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        client.close();
+        fleet.close();
+        for (RedisServer server : servers) {
+            server.signal("CONT");
+            server.close();
+        }
+    }
+
+    private void stopOwner() throws Exception {
+        servers.get(0).signal("STOP");
+        fleet.await("a", NodeState.DOWN);
+    }
+
+    private void resumeOwner() throws Exception {
+        servers.get(0).signal("CONT");
+        fleet.await("a", NodeState.UP);
+    }
+
+    private String key() {
+        for (int i = 0; ; i++) {
+            if (fleet.router().fleet().table().placement().owner("k" + i).id().equals("a")) {
+                return "k" + i;
+            }
+        }
+    }
+
+    private int holders(String key) throws IOException {
+        int holders = 0;
+        for (RedisServer server : servers) {
+            try (TestClient direct = new TestClient(server.port())) {
+                holders += direct.ask("EXISTS " + key).equals(":1\r\n") ? 1 : 0;
+            }
+        }
+        return holders;
+    }
+
+    /** Eject, return, eject. */
+    @Test
+    void noValueIsServedThatALaterOneHasReplaced() throws Exception {
+        String key = key();
+        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        stopOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
+        assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n2\r\n");
+        resumeOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(holders(key)).isZero();
+        assertThat(client.ask("SET " + key + " 3")).isEqualTo(OK);
+        stopOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        resumeOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n3\r\n");
+    }
+
+    @Test
+    void whatIsDeletedElsewhereIsGoneWhenItsNodeIsBack() throws Exception {
+        String key = key();
+        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        stopOwner();
+        assertThat(client.ask("DEL " + key)).isEqualTo(":0\r\n");
+        resumeOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+    }
+
+    @Test
+    void aNodeIsFlushedIfMoreWasWrittenThanIsRemembered() throws Exception {
+        String key = key();
+        assertThat(client.ask("MSET " + key + " 1 {" + key + "}untouched 1")).isEqualTo(OK);
+        stopOwner();
+        String name = "{" + key + "}" + "k".repeat(1 << 20);
+        for (int i = 0; i < 65; i++) {
+            client.send("DEL", name + i);
+            assertThat(client.read()).asString(StandardCharsets.US_ASCII).isEqualTo(":0\r\n");
+        }
+        assertThat(client.ask("DEL " + key)).isEqualTo(":0\r\n");
+        resumeOwner();
+        assertThat(client.ask("EXISTS " + key + " {" + key + "}untouched")).isEqualTo(":0\r\n");
+    }
+
+    @Test
+    void whatStandInsHoldLivesForAWhileOnly() throws Exception {
+        String key = key();
+        stopOwner();
+        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        long life = number(client.ask("PTTL " + key));
+        assertThat(life).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        assertThat(client.ask("SET " + key + " 1 PX 100")).isEqualTo(OK);
+        assertThat(number(client.ask("PTTL " + key))).isBetween(-2L, 100L);
+        assertThat(client.ask("SET " + key + " 1 EX 1000")).isEqualTo(OK);
+        assertThat(number(client.ask("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        assertThat(client.ask("MSET " + key + " 2 x 3 y 4")).isEqualTo(OK);
+        assertThat(number(client.ask("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+    }
+
+    private static long number(String reply) {
+        return Long.parseLong(reply.substring(1).trim());
+    }
+
+    @Test
+    void whatNeedsAConnectionOfItsOwnIsNotRerouted() throws Exception {
+        String key = key();
+        stopOwner();
+        assertThat(client.ask("BLPOP " + key + " 1"))
+                .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
+        assertThat(client.ask("MULTI")).isEqualTo(OK);
+        assertThat(client.ask("SET " + key + " 1"))
+                .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
+        assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+    }
+
+    /** What a stand-in holds that is out itself is forgotten when it is back, and keeps nobody else out. */
+    @Test
+    void aNodeIsBackThoughItsStandInIsOut() throws Exception {
+        String key = key();
+        stopOwner();
+        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        String standIn = standIn(key);
+        RedisServer second = servers.get(standIn.charAt(0) - 'a');
+        second.signal("STOP");
+        fleet.await(standIn, NodeState.DOWN);
+        resumeOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
+        second.signal("CONT");
+        fleet.await(standIn, NodeState.UP);
+        stopOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        resumeOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo("$1\r\n2\r\n");
+    }
+
+    /** While the owner is out, its stand-in goes, another stands in, and the first is back: each has missed the other's. */
+    @Test
+    void standInsThatTakeTurnsForgetWhatTheyMissed() throws Exception {
+        String key = key();
+        stopOwner();
+        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        String standIn = standIn(key);
+        RedisServer second = servers.get(standIn.charAt(0) - 'a');
+        for (int turn = 0; turn < 2; turn++) {
+            second.signal("STOP");
+            fleet.await(standIn, NodeState.DOWN);
+            assertThat(client.ask("GET " + key))
+                    .as("another stands in, turn %s", turn)
+                    .isEqualTo(NULL);
+            assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
+            second.signal("CONT");
+            fleet.await(standIn, NodeState.UP);
+            assertThat(client.ask("GET " + key))
+                    .as("the first stands in again, turn %s", turn)
+                    .isEqualTo(NULL);
+            assertThat(client.ask("SET " + key + " 3")).isEqualTo(OK);
+        }
+        resumeOwner();
+        assertThat(client.ask("GET " + key)).isEqualTo(NULL);
+        assertThat(holders(key)).isZero();
+    }
+
+    /** Where nobody is left to stand in, an owner that answers again is asked for nothing before it has forgotten. */
+    @Test
+    void anOwnerForWhichNobodyStandsInServesNothingStale() throws Exception {
+        String key = key();
+        assertThat(client.ask("SET " + key + " 1")).isEqualTo(OK);
+        stopOwner();
+        assertThat(client.ask("SET " + key + " 2")).isEqualTo(OK);
+        for (int i = 1; i < 3; i++) {
+            servers.get(i).signal("STOP");
+        }
+        fleet.await("b", NodeState.DOWN);
+        fleet.await("c", NodeState.DOWN);
+        servers.get(0).signal("CONT");
+        String reply = client.ask("GET " + key);
+        while (reply.startsWith("-NODEDOWN")) {
+            reply = client.ask("GET " + key);
+        }
+        assertThat(reply).isEqualTo(NULL);
+    }
+
+    private String standIn(String key) {
+        return fleet.router()
+                .server(fleet.router().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
+                .id();
+    }
+
+    @Test
+    void othersAreNotTouched() throws Exception {
+        assertThat(client.ask("MSET x 1 y 2 z 3 u 4 v 5")).isEqualTo(OK);
+        String before = client.ask("MGET x y z u v");
+        stopOwner();
+        resumeOwner();
+        assertThat(client.ask("MGET x y z u v")).isEqualTo(before);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.clockwise.router.resharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.Role;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.TestClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A new topology opens and closes the connections to nodes. */
+class ChangedConnectionsTest extends OnTwoServers {
+
+    private static final Checks NO_CHECKS = new Checks(null, 3, 3);
+
+    @Test
+    void aFencedNodeIsConnectedAsSoonAsTheNewerTopologyArrives() throws Exception {
+
+        route(Duration.ofSeconds(5), ChangedConnectionsTest::withAnHourBetweenConnects, firstPort);
+        List<TestClient> clients = new ArrayList<>();
+        for (int version : new int[] {2, 2, 3, 3}) {
+            TestClient client = client();
+            clients.add(client);
+            assertThat(client.ask("HELLO " + version)).contains("proto");
+            assertThat(client.ask("SET k 1")).isEqualTo(OK);
+        }
+        first.ask("CLIENT SETNAME " + Role.MOVER_NAME + 1); // else a health check may correct the fence before the kill
+        setFence(first, 7);
+        assertThat(first.ask("CLIENT KILL TYPE normal")).startsWith(":");
+        for (TestClient client : clients) {
+            eventually(() -> assertThat(client.ask("GET k")).contains("fenced"));
+        }
+        fleet.change(fleet.topology().withEpoch(7));
+        for (TestClient client : clients) {
+            eventually(() -> assertThat(client.ask("SET k 1")).isEqualTo(OK));
+        }
+    }
+
+    private static FleetOptions withAnHourBetweenConnects(FleetOptions options) {
+        NodeOptions usual = options.nodes();
+        Duration hour = Duration.ofHours(1);
+        NodeOptions nodes = new NodeOptions(
+                usual.name(),
+                usual.replyTimeout(),
+                usual.replyTimeout(),
+                hour,
+                hour,
+                usual.waiting(),
+                usual.limits(),
+                null);
+        return new FleetOptions(nodes, options.policy(), NO_CHECKS, options.events());
+    }
+
+    /** The reply trickles in, so the node is never silent. */
+    @Test
+    void noConnectionStaysAtARemovedNodeWhoseLastReplyIsLate() throws Exception {
+        FaultProxy network = closedLater(FaultProxy.start(firstPort));
+        route(Duration.ofSeconds(1), options -> options.withChecks(NO_CHECKS), network.port());
+        TestClient client = client();
+        assertThat(client.ask("SET k " + "v".repeat(150_000))).isEqualTo(OK);
+        network.become(Fault.slow(Duration.ZERO, 100_000));
+        send(client, "GETDEL k");
+        eventually(() -> assertThat(first.ask("EXISTS k")).isEqualTo(":0\r\n"));
+        apply(Change.NODE_LEAVES);
+        assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
+        eventually(() -> assertThat(count(first, "connected_clients")).isOne());
+    }
+
+    /** The system gives a new socket the number of one that was just closed. It must not get that one's events. */
+    @Test
+    void aConnectionOpensWhileAnotherClosesWithAnUnreadReply() throws Exception {
+        route(firstPort);
+        FleetLoop loop = fleet.router().fleet().loops().get(0);
+        Node node = fleet.topology().nodes().get(0);
+        CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop)
+                .thenComposeAsync(
+                        unused -> {
+                            NodeConnection one = loop.exclusive(node, RedisProtocol.RESP2);
+                            NodeConnection two = loop.exclusive(node, RedisProtocol.RESP2);
+                            return InternalCommand.send(one, "BLPOP", "list", "0")
+                                    .applyToEither(InternalCommand.send(two, "BLPOP", "list", "0"), element -> element)
+                                    .thenCompose(element -> {
+                                        (one.pending() > 0 ? one : two).abort();
+                                        return Stages.all(IntStream.range(0, 20)
+                                                .mapToObj(i -> InternalCommand.send(
+                                                        loop.exclusive(node, RedisProtocol.RESP2), "PING"))
+                                                .toList());
+                                    });
+                        },
+                        loop.loop());
+        awaitBlocked(first, 2);
+        // The loop stands still meanwhile, so it finds both replies at once.
+        assertThat(loop.loop()
+                        .submit(() -> first.ask("RPUSH list 1 2") + first.ask("PING"))
+                        .get())
+                .startsWith(":2");
+        assertThat(pongs).succeedsWithin(Duration.ofSeconds(30));
+    }
+}

@@ -1,0 +1,79 @@
+package dev.clockwise.router.resharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scripts, functions and the order of messages outlast a change of nodes. */
+@Tag("every-redis")
+class JoiningTest {
+    private static final String OK = "+OK\r\n";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static String read(TestClient client) throws IOException {
+        return new String(client.read(), StandardCharsets.UTF_8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJoiningNodeGetsScriptsAndFunctions(boolean downAtFirst) throws Exception {
+        try (TestFleet fleet = TestFleet.ofServers(folder, 1);
+                RedisServer joining = RedisServer.start();
+                FaultProxy network = FaultProxy.start(joining.port());
+                TestClient direct = joining.connect();
+                TestClient client = fleet.talk()) {
+            String flushed =
+                    client.ask("SCRIPT LOAD return(1)").lines().toList().get(1);
+            assertThat(client.ask("SCRIPT FLUSH")).isEqualTo(OK);
+            String kept = client.ask("SCRIPT LOAD return(2)").lines().toList().get(1);
+            client.send(
+                    "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
+            boolean hasFunctions = !read(client).contains("unknown command");
+            network.become(downAtFirst ? Fault.REFUSING : Fault.NONE);
+            fleet.change(fleet.topology().plus(TestFleet.node('b', network.port())));
+            network.become(Fault.NONE);
+            await().until(() -> direct.ask("EVALSHA " + kept + " 0").equals(":2\r\n"));
+            await().until(() -> !hasFunctions || direct.ask("FCALL three 0").equals(":3\r\n"));
+            assertThat(direct.ask("EVALSHA " + flushed + " 0")).startsWith("-NOSCRIPT");
+        }
+    }
+
+    /** The first message is either published already, or still on its way to the old node. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SUBSCRIBE news,published", "PSUBSCRIBE n*,published", "SUBSCRIBE news,pipelined"})
+    @Tag("long")
+    void aMessageFromTheNewNodeDoesNotOvertake(String how) throws Exception {
+        try (RedisServer old = RedisServer.start();
+                RedisServer next = RedisServer.start();
+                FaultProxy network = FaultProxy.start(old.port());
+                TestFleet fleet = TestFleet.of(folder, List.of(network.port()));
+                TestClient direct = old.connect();
+                TestClient subscriber = fleet.talk();
+                TestClient publisher = fleet.talk()) {
+            subscriber.ask(how.substring(0, how.indexOf(',')));
+            network.become(Fault.DEAF);
+            (how.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");
+            fleet.change(fleet.topology().plus(TestFleet.node('b', next.port())).minus("a"));
+            publisher.send("PUBLISH", "news", "second");
+            network.become(Fault.slow(Duration.ofMillis(100), 1 << 30));
+            assertThat(read(subscriber)).contains("first");
+            assertThat(read(subscriber)).contains("second");
+        }
+    }
+}

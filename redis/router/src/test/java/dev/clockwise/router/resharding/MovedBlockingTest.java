@@ -1,0 +1,220 @@
+package dev.clockwise.router.resharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Topology;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client that waits in a blocking command follows its key to the new owner. */
+@Tag("long")
+class MovedBlockingTest extends OnTwoServers {
+
+    /** A command that waits, and one that ends the wait. In both, # is the key. In the first, ? is the time. */
+    private record Wait(String command, long time, String push) {}
+
+    private static final List<Wait> WAITS = List.of(
+            new Wait("BLPOP #other # ?", 1000, "RPUSH # element"),
+            new Wait("BRPOP # ?", 1000, "RPUSH # element"),
+            new Wait("BRPOPLPUSH # #to ?", 1000, "RPUSH # element"),
+            new Wait("BLMOVE # #to LEFT RIGHT ?", 1000, "RPUSH # element"),
+            new Wait("BLMPOP ? 1 # LEFT COUNT 2", 1000, "RPUSH # element"),
+            new Wait("BZPOPMIN # ?", 1000, "ZADD # 1 element"),
+            new Wait("BZPOPMAX # ?", 1000, "ZADD # 1 element"),
+            new Wait("BZMPOP ? 1 # MIN", 1000, "ZADD # 1 element"),
+            new Wait("XREAD COUNT 1 block ? STREAMS # $", 1_000_000, "XADD # * field element"),
+            new Wait("XREADGROUP GROUP block block NOACK BLOCK ? STREAMS # >", 1_000_000, "XADD # * field element"));
+
+    @ParameterizedTest
+    @EnumSource
+    void everyCommandFollowsItsKeyWithTheTimeThatIsLeft(Change change) throws Exception {
+        route(firstPort);
+        Map<Wait, TestClient> clients = new HashMap<>();
+        for (Wait wait : WAITS) {
+            if (wait.command().startsWith("XREADGROUP")) {
+                for (TestClient server : List.of(first, second)) {
+                    assertThat(server.ask("XGROUP CREATE " + key(wait) + " block $ MKSTREAM"))
+                            .isEqualTo(OK);
+                }
+            }
+            if (serversKnow(wait.command())) {
+                TestClient client = client();
+                clients.put(wait, client);
+                send(client, wait.command().replace("#", key(wait)).replace("?", "" + wait.time()));
+            }
+        }
+        awaitBlocked(first, clients.size());
+        TestClient monitor = monitor();
+
+        apply(change);
+
+        awaitBlocked(second, clients.size());
+        awaitBlocked(first, 0);
+        String seen = seenBy(monitor);
+        TestClient producer = client();
+        for (Map.Entry<Wait, TestClient> client : clients.entrySet()) {
+            Wait wait = client.getKey();
+            assertThat(timeIn(seen, wait.command().replace("#", key(wait))))
+                    .as(wait.command())
+                    .isStrictlyBetween(wait.time() / 2.0, (double) wait.time());
+            assertThat(producer.ask(wait.push().replace("#", key(wait)))).doesNotStartWith("-");
+            assertThat(reply(client.getValue())).as(wait.command()).contains("element");
+        }
+    }
+
+    private String key(Wait wait) {
+        return keyOf("b") + WAITS.indexOf(wait);
+    }
+
+    private TestClient monitor() throws IOException {
+        TestClient monitor = closedLater(new TestClient(secondPort));
+        assertThat(monitor.ask("MONITOR")).isEqualTo(OK);
+        return monitor;
+    }
+
+    private String seenBy(TestClient monitor) throws IOException {
+        assertThat(second.ask("ECHO the-end")).contains("the-end");
+        StringBuilder seen = new StringBuilder();
+        for (String line = reply(monitor); !line.contains("the-end"); line = reply(monitor)) {
+            seen.append(line.replace("\"", ""));
+        }
+        return seen.toString();
+    }
+
+    private static double timeIn(String seen, String command) {
+        Matcher time = Pattern.compile(
+                        Pattern.quote(command.replace("$", "0-0")).replace("?", "\\E([0-9.]+)\\Q"))
+                .matcher(seen);
+        assertThat(time.find()).as("%s in %s", command, seen).isTrue();
+        return Double.parseDouble(time.group(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anEndlessWaitFollowsThereAndBackAndLaterCommandsStayBehindIt(int version) throws Exception {
+        route(firstPort);
+        Topology before = fleet.topology();
+        String key = keyOf("b");
+        TestClient client = client();
+        assertThat(client.ask("HELLO " + version)).contains("proto");
+        send(client, "BLPOP " + key + " 0");
+        send(client, "LLEN " + key);
+        awaitBlocked(first, 1);
+        TestClient monitor = monitor();
+        apply(Change.NODE_JOINS);
+        awaitBlocked(second, 1);
+        assertThat(timeIn(seenBy(monitor), "BLPOP " + key + " ?")).isZero();
+        returnTo(before);
+        awaitBlocked(first, 1);
+        awaitBlocked(second, 0);
+        assertThat(client().ask("RPUSH " + key + " one two")).isEqualTo(":2\r\n");
+        assertThat(reply(client)).contains("one");
+        assertThat(reply(client)).isEqualTo(":1\r\n");
+    }
+
+    @Test
+    void onlyClientsOfMovedKeysAreTouched() throws Exception {
+        route(firstPort);
+        TestClient moved = client();
+        send(client(), "BRPOP " + keyOf("a") + " 0");
+        send(moved, "BLPOP " + keyOf("b") + " 0");
+        awaitBlocked(first, 2);
+        apply(Change.NODE_JOINS);
+        awaitBlocked(second, 1);
+        moved.close();
+        awaitBlocked(second, 0);
+        assertThat(count(first, "blocked_clients")).isOne();
+        assertThat(count(first, "cmdstat_brpop")).isLessThan(2);
+    }
+
+    @Test
+    void aWaitForKeysThatTheChangeSeparatesEndsWithAnError() throws Exception {
+        route(firstPort);
+        TestClient client = client();
+        send(client, "BLPOP {t}1 {t}2 {t}3 {t}4 {t}5 {t}6 {t}7 {t}8 0");
+        awaitBlocked(first, 1);
+        Topology withoutTags = fleet.topology().withRule(RingRule.NATIVE);
+        fleet.change(withoutTags.plus(TestFleet.node('b', secondPort)));
+        awaitBlocked(first, 0);
+        assertThat(reply(client)).startsWith("-CROSSNODE");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anElementThatIsOnItsWayIsNotLost(Change change) throws Exception {
+        FaultProxy network = closedLater(FaultProxy.start(firstPort));
+        route(network.port());
+        String key = keyOf("b");
+        TestClient client = client();
+        send(client, "BLPOP " + key + " 0");
+        awaitBlocked(first, 1);
+        network.become(Fault.slow(Duration.ofMillis(300), 1 << 30));
+        assertThat(second.ask("RPUSH " + key + " new")).isEqualTo(":1\r\n");
+        assertThat(first.ask("RPUSH " + key + " old")).isEqualTo(":1\r\n");
+        apply(change);
+        assertThat(reply(client)).contains("old");
+        assertThat(client.ask("LPOP " + key)).contains("new");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCommandThatHasNotReachedTheOldOwnerFollowsToo(Change change) throws Exception {
+        FaultProxy network = closedLater(FaultProxy.start(firstPort));
+        route(network.port());
+        TestClient client = client();
+        assertThat(client.ask("GET k")).isEqualTo(NULL);
+        network.become(Fault.slow(Duration.ofMillis(100), 1 << 30));
+        int connections = network.accepted();
+        send(client, "BLPOP " + keyOf("b") + " 0");
+        eventually(() -> assertThat(network.accepted()).isGreaterThan(connections));
+        apply(change);
+        awaitBlocked(second, 1);
+        awaitBlocked(first, 0);
+    }
+
+    /** The old owner may have taken an element, so the command is not sent again. */
+    @Test
+    void aWaitAtASilentNodeEndsWhenTheNodeIsReplaced() throws Exception {
+        FaultProxy network = closedLater(FaultProxy.start(firstPort));
+        route(Duration.ofSeconds(1), UnaryOperator.identity(), network.port());
+        TestClient client = client();
+        send(client, "BLPOP k 0");
+        awaitBlocked(first, 1);
+        network.become(Fault.SWALLOWING);
+        apply(Change.NEW_ADDRESS);
+        assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
+    }
+
+    @Test
+    void aWaitAtABusyNodeFollowsWhenTheScriptEnds() throws Exception {
+        FaultProxy network = closedLater(FaultProxy.start(firstPort));
+        route(network.port());
+        send(client(), "BLPOP k 0");
+        awaitBlocked(first, 1);
+        assertThat(first.ask("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
+        closedLater(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
+        eventually(() -> assertThat(first.ask("PING")).startsWith("-BUSY"));
+        int connections = network.accepted();
+        apply(Change.NEW_ADDRESS);
+        eventually(() -> assertThat(network.accepted()).as("a second try").isGreaterThan(connections + 1));
+        assertThat(first.ask("SCRIPT KILL")).isEqualTo(OK);
+        awaitBlocked(second, 1);
+    }
+}

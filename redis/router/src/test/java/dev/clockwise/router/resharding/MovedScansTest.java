@@ -1,0 +1,144 @@
+package dev.clockwise.router.resharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** HSCAN, SSCAN and ZSCAN miss no element when their key changes its server. */
+class MovedScansTest extends OnTwoServers {
+    private static final List<String> ELEMENTS =
+            IntStream.range(0, 1000).mapToObj(i -> "e" + i).toList();
+
+    private final List<String> seen = new ArrayList<>();
+    private String cursor = "0";
+    private String command = "HSCAN";
+    private String key;
+    private TestClient client;
+
+    @BeforeEach
+    void start() throws Exception {
+        route(firstPort);
+        client = client();
+        key = keyOf("b");
+    }
+
+    /** Writes the key at both servers, as a mover does. Then scans half of it. */
+    private void scanHalf(String write, String element) throws IOException {
+        String line = ELEMENTS.stream()
+                .map(each -> element.replace("E", each))
+                .collect(Collectors.joining(" ", write + " " + key + " ", ""));
+        first.ask(line);
+        second.ask(line);
+        while (seen.size() < ELEMENTS.size() / 2) {
+            take(value(client, next()));
+        }
+        assertThat(cursor).isNotEqualTo("0");
+    }
+
+    private String next() {
+        return command + " " + key + " " + cursor + " COUNT 50";
+    }
+
+    private static List<Value> values(Value array) {
+        return ((Value.Values) array).values();
+    }
+
+    private void take(Value page) {
+        cursor = values(page).get(0).toString();
+        assertThat(Long.parseLong(cursor)).isBetween(0L, 1L << 53);
+        values(values(page).get(1)).stream()
+                .map(Value::toString)
+                .filter(each -> each.startsWith("e"))
+                .forEach(seen::add);
+    }
+
+    private void scanRest() throws IOException {
+        while (!cursor.equals("0")) {
+            take(value(client, next()));
+        }
+        assertThat(ELEMENTS.stream().filter(each -> !seen.contains(each)).count())
+                .as("missed elements")
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HSCAN,HSET,E 1,NODE_JOINS", "SSCAN,SADD,E,NODE_LEAVES", "ZSCAN,ZADD,1 E,NEW_ADDRESS"})
+    void aScanMissesNothing(String scan, String write, String element, Change change) throws Exception {
+        command = scan;
+        scanHalf(write, element);
+        apply(change);
+        scanRest();
+    }
+
+    @Test
+    void aHeldScanMissesNothing() throws Exception {
+        scanHalf("HSET", "E 1");
+        fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
+        fleet.serve(fleet.revision().thenHolding(Instant.MAX));
+        send(client, "PING");
+        send(client, next());
+        reply(client);
+        fleet.serve(fleet.revision().then(fleet.revision().next().orElseThrow()));
+        take(ValueParser.parse(Unpooled.wrappedBuffer(client.read())));
+        scanRest();
+    }
+
+    @Test
+    void aScanInATransactionMissesNothing() throws Exception {
+        scanHalf("HSET", "E 1");
+        for (boolean changes : List.of(true, false)) {
+            client.ask("MULTI");
+            client.ask("HMGET " + key + " e1 e2");
+            assertThat(client.ask(next())).isEqualTo(QUEUED);
+            if (changes) {
+                apply(Change.NODE_JOINS);
+                seen.clear(); // It begins again, and only once.
+            }
+            List<Value> replies = values(value(client, "EXEC"));
+            assertThat(replies.get(0)).hasToString("[1, 1]");
+            take(replies.get(1));
+        }
+        scanRest();
+        assertThat(seen).hasSameSizeAs(ELEMENTS);
+    }
+
+    @Test
+    void itGoesOnThroughAnotherRouterAndUnderAnotherId(@TempDir Path folder) throws Exception {
+        scanHalf("HSET", "E 1");
+        client = closedLater(closedLater(TestFleet.ofNodes(folder, List.of(TestFleet.node('x', firstPort))))
+                .talk());
+        scanRest();
+        assertThat(seen).hasSameSizeAs(ELEMENTS);
+    }
+
+    @Test
+    void errorsAreThoseOfTheServer() throws Exception {
+        client.ask("SET text 1");
+        client.ask("HSET small a 1");
+        for (String line : List.of("HSCAN small x", "HSCAN text 0", "HSCAN small 0 COUNT", "HSCAN none 7")) {
+            assertThat(client.ask(line)).isEqualTo(first.ask(line));
+        }
+        client.ask("WATCH small");
+        first.ask("HSET small b 2");
+        client.ask("MULTI");
+        client.ask("HSCAN small 0");
+        assertThat(client.ask("EXEC")).isEqualTo("*-1\r\n");
+    }
+}

@@ -1,0 +1,90 @@
+package dev.clockwise.router.resharding;
+
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.NoActiveNode;
+import dev.clockwise.topology.Subscription;
+import dev.clockwise.topology.TopologyFeed;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A remote store whose watch is silent. The test decides what a read finds, and when. */
+final class SteeredSource implements TopologySource {
+    final AtomicInteger reads = new AtomicInteger();
+
+    private final TopologyFeed feed;
+    private volatile CompletableFuture<Revision> answer;
+    private boolean remote = true;
+
+    SteeredSource(Revision first) {
+        feed = new TopologyFeed(name(), first);
+        answer = CompletableFuture.completedFuture(first);
+    }
+
+    /** Reads from now on wait for the result. */
+    CompletableFuture<Revision> nextAnswer() {
+        CompletableFuture<Revision> next = new CompletableFuture<>();
+        answer = next;
+        return next;
+    }
+
+    /** Routers take it for a file. */
+    SteeredSource local() {
+        remote = false;
+        return this;
+    }
+
+    SteeredSource away() {
+        nextAnswer().completeExceptionally(new IllegalStateException("away"));
+        return this;
+    }
+
+    @Override
+    public CompletionStage<Revision> read() {
+        CompletableFuture<Revision> found = answer;
+        reads.incrementAndGet();
+        return found.thenApply(revision -> {
+            if (revision.version() > current().version()) {
+                feed.adopt(revision);
+                feed.tell();
+            }
+            return revision;
+        });
+    }
+
+    @Override
+    public Revision current() {
+        return feed.current();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return remote;
+    }
+
+    @Override
+    public String name() {
+        return "steered";
+    }
+
+    @Override
+    public List<HistoryEntry> history(long first, long last) {
+        return List.of();
+    }
+
+    @Override
+    public Subscription watch(Listener listener) {
+        return feed.watch(listener);
+    }
+
+    @Override
+    public CompletionStage<Revision> propose(long expected, Revision next, String command, NoActiveNode noActiveNode) {
+        return CompletableFuture.failedFuture(new IllegalArgumentException("only the test publishes"));
+    }
+
+    @Override
+    public void close() {}
+}

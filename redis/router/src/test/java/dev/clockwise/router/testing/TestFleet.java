@@ -1,0 +1,300 @@
+package dev.clockwise.router.testing;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.fleet.FleetEvents;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.file.FileStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The router of a test, with its topology file. It closes the Redis servers that it started itself. */
+public class TestFleet implements AutoCloseable, FleetEvents {
+
+    /** Short, so that tests can wait for its end. */
+    public static final Duration STAND_IN_LIFE = Duration.ofSeconds(3);
+
+    protected static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final Path file;
+
+    private final Map<String, NodeState> states = new HashMap<>();
+    /** What to do at the end, in this order. */
+    private final Deque<Runnable> closing = new ArrayDeque<>();
+
+    private Topology topology;
+    /** Which topology holds in the router. */
+    private long epoch;
+
+    private @Nullable StoreSource source;
+
+    private @Nullable RedisRouter router;
+    private int port;
+
+    /** Writes the file. Nothing serves it before {@link #attach}. */
+    protected TestFleet(Path folder, Topology first) throws IOException {
+        topology = first;
+        file = write(folder.resolve("topology.yaml"), topology);
+    }
+
+    private TestFleet(Path folder, Topology first, Duration replyTimeout, UnaryOperator<FleetOptions> options)
+            throws IOException {
+        this(folder, first);
+        TestListener listener = new TestListener(openSource(), options.apply(options(replyTimeout)), STAND_IN_LIFE);
+        closeLater(listener::close);
+        attach(listener.router(), listener.port());
+    }
+
+    protected final StoreSource openSource() {
+        StoreSource opened = StoreSource.builder(new FileStore(file, Duration.ofMillis(20), null))
+                .open();
+        source = opened;
+        closeLater(opened::close);
+        return opened;
+    }
+
+    /** Options by which this fleet hears of changes. */
+    protected final FleetOptions options(Duration replyTimeout) {
+        return FleetOptions.of(NodeOptions.of("test").withReplyTimeout(replyTimeout))
+                .plus(this);
+    }
+
+    protected final void attach(RedisRouter serving, int listening) {
+        router = serving;
+        port = listening;
+    }
+
+    /** The last one is closed first. */
+    protected final void closeLater(Runnable close) {
+        closing.push(close);
+    }
+
+    public RedisRouter router() {
+        return requireNonNull(router);
+    }
+
+    /** A listener in front of servers at these ports, named a, b, c and so on. */
+    public static TestFleet of(Path folder, List<Integer> ports) throws IOException {
+        return new TestFleet(folder, ring(nodes(ports)), Duration.ofSeconds(5), UnaryOperator.identity());
+    }
+
+    public static TestFleet of(Path folder, List<Integer> ports, Duration replyTimeout) throws IOException {
+        return new TestFleet(folder, ring(nodes(ports)), replyTimeout, UnaryOperator.identity());
+    }
+
+    public static TestFleet of(
+            Path folder, List<Integer> ports, Duration replyTimeout, UnaryOperator<FleetOptions> options)
+            throws IOException {
+        return new TestFleet(folder, ring(nodes(ports)), replyTimeout, options);
+    }
+
+    public static TestFleet of(Path folder, List<Integer> ports, UnaryOperator<FleetOptions> options)
+            throws IOException {
+        return new TestFleet(folder, ring(nodes(ports)), Duration.ofSeconds(1), options);
+    }
+
+    /** A listener in front of these nodes. */
+    public static TestFleet ofNodes(Path folder, List<Node> nodes) throws IOException {
+        return new TestFleet(folder, ring(nodes), Duration.ofSeconds(5), UnaryOperator.identity());
+    }
+
+    /** A listener in front of new servers. */
+    public static TestFleet ofServers(Path folder, int count) throws IOException, InterruptedException {
+        return onNewServers(count, ports -> of(folder, ports));
+    }
+
+    protected interface Start<T extends TestFleet> {
+        T at(List<Integer> ports) throws IOException;
+    }
+
+    protected static <T extends TestFleet> T onNewServers(int count, Start<T> start)
+            throws IOException, InterruptedException {
+        List<RedisServer> servers = new ArrayList<>();
+        try {
+            while (servers.size() < count) {
+                servers.add(RedisServer.start());
+            }
+            T fleet = start.at(servers.stream().map(RedisServer::port).toList());
+            servers.forEach(each -> ((TestFleet) fleet).closing.addLast(each::close));
+            return fleet;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            servers.forEach(RedisServer::close);
+            throw e;
+        }
+    }
+
+    protected static Topology ring(List<Node> nodes) {
+        return Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), nodes);
+    }
+
+    private static Path write(Path file, Topology topology) throws IOException {
+        return Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
+    }
+
+    public static List<Node> nodes(List<Integer> ports) {
+        List<Node> nodes = new ArrayList<>();
+        for (int i = 0; i < ports.size(); i++) {
+            nodes.add(node((char) ('a' + i), ports.get(i)));
+        }
+        return nodes;
+    }
+
+    public static Node node(char id, int port) {
+        return Node.of(String.valueOf(id)).withAddress("redis://127.0.0.1:" + port);
+    }
+
+    /** Replaces the file, and waits until the router has taken it. */
+    public void change(Topology next) throws IOException, InterruptedException {
+        begin(next);
+        await(() -> epoch >= next.epoch(), "epoch " + next.epoch());
+    }
+
+    /** Replaces the file, of which the router is told. */
+    public void begin(Topology next) throws IOException {
+        Path fresh = write(file.resolveSibling("next.yaml"), next);
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        requireNonNull(source, "only a fleet that started from options tells of changes")
+                .refresh();
+        topology = next;
+    }
+
+    /** Replaces the file, and waits until each event loop serves this version. */
+    public void serve(Revision next) throws IOException, InterruptedException {
+        Path fresh =
+                Files.writeString(file.resolveSibling("next.yaml"), TopologyDocument.write(next, DocumentFormat.YAML));
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        requireNonNull(source).refresh();
+        topology = next.topology();
+        await(() -> revision().version() >= next.version(), "version " + next.version());
+        router().fleet()
+                .inEachLoop(loop -> CompletableFuture.completedFuture(null))
+                .join();
+    }
+
+    /** How many requests the router has read from its present clients. */
+    public long requests() {
+        return router().clients().all().stream()
+                .mapToLong(client -> CompletableFuture.supplyAsync(
+                                client::requests, client.loop().loop())
+                        .join())
+                .sum();
+    }
+
+    /** Waits until a node has done all that the router has sent to its present address. */
+    public void awaitDone(String id) {
+        Node node = topology.node(id).orElseThrow();
+        router().fleet()
+                .inEachLoop(loop -> {
+                    CompletableFuture<Void> done = new CompletableFuture<>();
+                    loop.to(node)
+                            .send(new OwnCall(
+                                    InternalCommand.frame("PING"),
+                                    pong -> done.complete(null),
+                                    failure -> done.completeExceptionally(new IOException(failure.error()))));
+                    return done;
+                })
+                .join();
+    }
+
+    /** The document that the router serves. */
+    public Revision revision() {
+        return router().fleet().table().revision();
+    }
+
+    /** Waits until the router holds a node to be in this state. */
+    public void await(String node, NodeState state) throws InterruptedException {
+        await(() -> states.get(node) == state, node + " " + state);
+    }
+
+    private synchronized void await(BooleanSupplier condition, String what) throws InterruptedException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            long left = (end - System.nanoTime()) / 1_000_000;
+            if (left <= 0) {
+                throw new IllegalStateException("nobody was told of " + what + ", but of " + states);
+            }
+            wait(left);
+        }
+    }
+
+    @Override
+    public synchronized void onTopology(Revision now) {
+        epoch = now.topology().epoch();
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void onNode(Node node, NodeState before, NodeState now, String why) {
+        states.put(node.id(), now);
+        notifyAll();
+    }
+
+    /** Writes any text in place of the topology. */
+    public void replace(String document) throws IOException {
+        Files.writeString(file, document);
+    }
+
+    public Path file() {
+        return file;
+    }
+
+    public Topology topology() {
+        return topology;
+    }
+
+    public String owner(String key) {
+        return router().fleet().table().placement().owner(key).id();
+    }
+
+    /** Two keys of different nodes. */
+    public List<String> apart() {
+        for (int i = 1; ; i++) {
+            if (!owner("k0").equals(owner("k" + i))) {
+                return List.of("k0", "k" + i);
+            }
+        }
+    }
+
+    public int port() {
+        return port;
+    }
+
+    public TestClient talk() throws IOException {
+        return new TestClient(port());
+    }
+
+    @Override
+    public void close() {
+        while (!closing.isEmpty()) {
+            closing.pop().run();
+        }
+    }
+}

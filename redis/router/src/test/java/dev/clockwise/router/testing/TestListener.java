@@ -1,0 +1,75 @@
+package dev.clockwise.router.testing;
+
+import dev.clockwise.router.client.ClientChannel;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.Descriptors;
+import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.redis.Admission;
+import dev.clockwise.router.redis.RedisCommands;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.wire.Limits;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+
+/** A router with two event loops behind a plain socket: no users, TLS or client timeouts. */
+final class TestListener implements AutoCloseable {
+
+    private final EventLoops loops = EventLoops.start("clockwise", 2, Descriptors.unlimited(), Memory.PROCESS);
+    private final RedisRouter router;
+    private final Channel channel;
+
+    TestListener(TopologySource source, FleetOptions options, Duration standInLife) {
+        router = new RedisRouter(source, loops, options, standInLife);
+        List<FleetLoop> serving = router.fleet().loops();
+        List<RedisCommands> commands = serving.stream()
+                .map(loop -> router.commands(loop, Admission.OPEN))
+                .toList();
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        channel = new ServerBootstrap()
+                .group(loops.group())
+                .channelFactory(() -> loops.listener(loopback))
+                .option(ChannelOption.SO_BACKLOG, 1024)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(128 << 10, 256 << 10))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel client) {
+                        int loop = loops.loops().indexOf(client.eventLoop());
+                        client.pipeline()
+                                .addLast(new ClientChannel<>(
+                                        client,
+                                        serving.get(loop),
+                                        sink -> commands.get(loop).open(Limits.DEFAULT, sink)));
+                    }
+                })
+                .bind(loopback, 0)
+                .syncUninterruptibly()
+                .channel();
+    }
+
+    RedisRouter router() {
+        return router;
+    }
+
+    int port() {
+        return ((InetSocketAddress) channel.localAddress()).getPort();
+    }
+
+    @Override
+    public void close() {
+        Future<?> unused = channel.close().awaitUninterruptibly();
+        router.close();
+        loops.close();
+    }
+}

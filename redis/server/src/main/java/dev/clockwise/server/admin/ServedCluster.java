@@ -1,0 +1,55 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.inspect.OldValues;
+import dev.clockwise.router.client.Clients;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.redis.RedisClient;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.front.Refusals;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A cluster that an admin tells about.
+ *
+ * @param name what it is called
+ * @param port where its clients connect
+ * @param router its nodes
+ * @param shares the shares of its nodes
+ * @param refusals how many clients were refused or closed
+ * @param mostClients so many clients may be there at a time
+ * @param oldValues what the last change of the placement brought back
+ * @param draining whether no more clients are accepted
+ */
+record ServedCluster(
+        String name,
+        int port,
+        RedisRouter router,
+        Shares shares,
+        Refusals refusals,
+        int mostClients,
+        Supplier<OldValues> oldValues,
+        BooleanSupplier draining) {
+
+    /** What a listener serves. */
+    static ServedCluster by(RedisListener listener) {
+        return new ServedCluster(
+                listener.cluster(),
+                listener.address().getPort(),
+                listener.router(),
+                new Shares(),
+                listener.refusals(),
+                listener.mostClients(),
+                listener::oldValues,
+                listener::isDraining);
+    }
+
+    Fleet fleet() {
+        return router.fleet();
+    }
+
+    Clients<RedisClient> clients() {
+        return router.clients();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.clockwise.server;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import dev.clockwise.testkit.ModuleArchitecture;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The rules of construction of the server. */
+class ArchitectureTest extends ModuleArchitecture {
+
+    ArchitectureTest() {
+        super(
+                Server.class,
+                List.of(
+                        "dev.clockwise.server.page",
+                        "dev.clockwise.server.front",
+                        "dev.clockwise.server.document",
+                        "dev.clockwise.server",
+                        "dev.clockwise.server.admin"),
+                List.of(
+                        "dev.clockwise",
+                        "dev.clockwise.topology..",
+                        "dev.clockwise.hash",
+                        "dev.clockwise.local",
+                        "dev.clockwise.inspect",
+                        "dev.clockwise.placement",
+                        "dev.clockwise.router..",
+                        "dev.clockwise.wire..",
+                        "com.sun.management",
+                        "io.netty..",
+                        "io.prometheus..",
+                        "java.io",
+                        "java.lang..",
+                        "java.math",
+                        "java.net",
+                        "java.nio",
+                        "java.nio.charset",
+                        "java.nio.file..",
+                        "java.security..",
+                        "java.time",
+                        "java.util",
+                        "java.util.concurrent..",
+                        "java.util.function",
+                        "java.util.regex",
+                        "java.util.stream",
+                        "java.util.zip",
+                        "javax.crypto..",
+                        "javax.net.ssl",
+                        "org.jspecify.annotations",
+                        "org.slf4j"));
+    }
+
+    @Test
+    void onlyTheLessonStartsAServer() {
+        noClasses()
+                .that(not(resideInAnyPackage("dev.clockwise.server.page")))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("dev.clockwise.local"))
+                .check(classes);
+    }
+
+    @Test
+    void onlyWhatOperatorsAskIsByHttpAndMeasured() {
+        noClasses()
+                .that(not(resideInAnyPackage("dev.clockwise.server.admin")))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.netty.handler.codec.http", "io.prometheus.."))
+                .check(classes);
+    }
+}

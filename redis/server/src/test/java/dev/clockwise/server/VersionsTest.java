@@ -1,0 +1,95 @@
+package dev.clockwise.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.Routers;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A router goes by the version. The epoch stays the same in all these tests. */
+class VersionsTest {
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static void serve(TestServer fleet, Revision revision) throws IOException {
+        fleet.replace(TopologyDocument.write(revision, DocumentFormat.YAML));
+        await().until(() -> fleet.listener().fleet().table().version() == revision.version());
+    }
+
+    @Test
+    void addressesFencesAndNamesFollowTheVersion() throws Exception {
+        try (RedisServer one = RedisServer.start();
+                RedisServer two = RedisServer.start();
+                TestServer fleet = TestServer.of(folder, List.of(one.port()));
+                TestClient client = fleet.talk();
+                TestClient direct = two.connect()) {
+            fleet.listener().startPresence();
+            OnTwoServers.setFence(direct, 2);
+            Revision moved =
+                    Revision.of(fleet.topology()).then(fleet.topology().with(TestServer.node('a', two.port())));
+            serve(fleet, moved);
+            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+            assertThat(direct.ask("INCR k")).isEqualTo(":2\r\n");
+            serve(fleet, moved.withVersion(30));
+            await().untilAsserted(() -> {
+                client.ask("BLPOP none 0.01");
+                assertThat(direct.ask("CLIENT LIST").lines())
+                        .filteredOn(line -> line.contains(" name=test/"))
+                        .anyMatch(line -> line.contains(",serves:"))
+                        .allMatch(line -> line.contains(",version:30"));
+            });
+        }
+    }
+
+    @Test
+    void copyingIsServedAndAMoveToNoAddressStaysRefusedThroughAnOutage() throws Exception {
+        try (TestServer fleet = TestServer.ofServers(folder, 1);
+                TestClient client = fleet.talk()) {
+            Revision copying = Revision.of(fleet.topology())
+                    .thenCopying(Topology.of(Node.of("z").withAddress("redis://:s3cret@h:1")));
+            serve(fleet, copying);
+            assertThat(fleet.get("/topology").body())
+                    .contains("copying", "redis://h:1")
+                    .doesNotContain("s3cret");
+            String refused = TopologyDocument.write(
+                    copying.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))), DocumentFormat.YAML);
+            fleet.replace(refused);
+            await().until(() -> fleet.listener().fleet().refusal() != null);
+
+            Files.delete(folder.resolve("topology.yaml"));
+            await().until(() -> !fleet.json("/topology").get("storeAway").isNull());
+            assertThat(fleet.get("/metrics").body())
+                    .contains("topology_store_away{cluster=\"redis\"} 1.0", "topology_version{cluster=\"redis\"} 2.0");
+            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+            fleet.replace(refused);
+            await().until(() -> fleet.json("/topology").get("storeAway").isNull());
+            assertThat(fleet.json("/topology").get("refused").asString()).contains("must be redis://");
+        }
+    }
+
+    @Test
+    void aRouterWithoutNameplatesIsListedWithItsVersion() throws Exception {
+        try (TestServer fleet = TestServer.ofServers(folder, 1)) {
+            Revision served = Revision.of(30, fleet.topology());
+            serve(fleet, served);
+            await().untilAsserted(() -> assertThat(
+                            Routers.ask(served, options -> options).seen())
+                    .extracting(Routers.Seen::state)
+                    .containsExactly(Routers.State.CURRENT));
+        }
+    }
+}

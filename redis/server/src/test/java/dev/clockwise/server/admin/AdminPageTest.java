@@ -1,0 +1,167 @@
+package dev.clockwise.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.server.TestServer;
+import dev.clockwise.server.page.PageFiles;
+import io.netty.channel.SingleThreadEventLoop;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the admin answers to the page, and what the page cannot do to the router. */
+class AdminPageTest {
+
+    private static final List<String> FACTS =
+            List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/walk?key=k", "/page/load");
+
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private TestServer fleet;
+    private Served served;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("redis://:s3cret@127.0.0.1:1")));
+        served = Served.by(List.of(fleet.listener()), "1");
+    }
+
+    @AfterEach
+    void close() {
+        fleet.close();
+    }
+
+    private CompletableFuture<Integer> status(Admin admin, String target) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(admin.url() + target))
+                .timeout(Duration.ofSeconds(30))
+                .build();
+        return client.sendAsync(request, HttpResponse.BodyHandlers.discarding()).thenApply(HttpResponse::statusCode);
+    }
+
+    @Test
+    void filesNeedNoTokenAndFactsDo() throws IOException {
+        try (Admin admin =
+                Admin.start(new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), served)) {
+            assertThat(status(admin, "/").join()).isEqualTo(200);
+            assertThat(PageFiles.names())
+                    .allMatch(name -> status(admin, "/page/" + name).join() == 200);
+            assertThat(FACTS).allMatch(path -> status(admin, path).join() == 401);
+            assertThat(status(admin, "/page/ring.js/../../topology").join()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void itIsReadOnlyAndHasAStrictPolicy() throws Exception {
+        for (String path : Stream.concat(FACTS.stream(), Stream.of("/")).toList()) {
+            assertThat(fleet.send("POST", path).statusCode()).isEqualTo(405);
+            assertThat(fleet.get(path).body()).doesNotContain("s3cret");
+        }
+        assertThat(fleet.get("/")
+                        .headers()
+                        .firstValue("Content-Security-Policy")
+                        .orElseThrow())
+                .startsWith("default-src 'none'")
+                .doesNotContain("unsafe", "*", "http", "data:");
+        assertThat(fleet.get("/page/Frame.class").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void healthIsAnsweredWhileThePageIsStuckAndFlooded() throws IOException {
+        try (Admin admin = Admin.start(AdminOptions.loopback(0), served)) {
+            List<CompletableFuture<Integer>> asked;
+            synchronized (served.clusters().get(0).shares()) {
+                asked = Stream.generate(() -> status(admin, "/page/load"))
+                        .limit(20)
+                        .toList();
+                await().atMost(Duration.ofSeconds(25))
+                        .until(() ->
+                                asked.stream().filter(CompletableFuture::isDone).count() == 4);
+                assertThat(status(admin, "/health").join()).isEqualTo(200);
+            }
+            assertThat(asked.stream().map(CompletableFuture::join))
+                    .containsOnly(200, 429)
+                    .filteredOn(status -> status == 200)
+                    .hasSize(16);
+        }
+    }
+
+    @Test
+    void thePageGivesTheEventLoopsNoWork() throws Exception {
+        CompletableFuture<Boolean> free = new CompletableFuture<>();
+        List<SingleThreadEventLoop> loops = fleet.listener().fleet().loops().stream()
+                .map(each -> (SingleThreadEventLoop) each.loop())
+                .toList();
+        CountDownLatch held = new CountDownLatch(loops.size());
+        loops.forEach(loop -> loop.execute(() -> {
+            held.countDown();
+            free.join();
+        }));
+        try {
+            held.await();
+            int tasks = loops.get(0).pendingTasks();
+            for (int i = 0; i < 10; i++) {
+                assertThat(FACTS).allMatch(path -> status(fleet.admin(), path).join() == 200);
+            }
+            assertThat(loops.get(0).pendingTasks() - tasks)
+                    .as("fewer than one task a round; the router has a few of its own")
+                    .isLessThan(10);
+        } finally {
+            free.complete(true);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            frame?points=1001     | points must be a whole number from 1 to 1000 (was "1001")
+            frame?pointsAfter=0   | pointsAfter must be
+            frame?nodesAfter=A,A  | nodesAfter must be some of A,B,C,D,E
+            count?nodes=          | nodes must be some of
+            count?nodes=A=9999    | nodes must be some of
+            walk?key=k&copies=6   | copies must be a whole number from 1 to 5
+            walk                  | one of key and keyBase64
+            load?cluster=none     | one of redis
+            """)
+    void badQuestionsAreTold(String target, String line) throws Exception {
+        assertThat(fleet.get("/page/" + target).statusCode()).isEqualTo(400);
+        assertThat(fleet.json("/page/" + target).get("error").asString()).contains(line);
+    }
+
+    @Test
+    void everyFieldIsDescribed() throws Exception {
+        String document = Files.readString(Path.of("..", "..", "docs", "admin.md"));
+        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/load")) {
+            assertThat(document).contains(path);
+            assertThat(fleet.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));
+        }
+    }
+
+    /** A hash function needs bit operations, or the browser's own. */
+    @Test
+    void noScriptHashes() {
+        for (String name :
+                Stream.concat(PageFiles.names().stream(), Stream.of("plan.js")).toList()) {
+            if (!name.equals("lit-html.js")) {
+                assertThat(PageFiles.read(name))
+                        .as(name)
+                        .doesNotContainPattern("(?i)md5|crypto|imul|BigInt| (<<|>>>?|\\^|&)=? ");
+            }
+        }
+    }
+}

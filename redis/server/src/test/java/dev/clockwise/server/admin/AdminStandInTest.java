@@ -1,0 +1,125 @@
+package dev.clockwise.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.server.TestServer;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** What an admin tells while a node is down and another stands in for it. */
+@Tag("long")
+class AdminStandInTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final Map<String, RedisServer> servers = new HashMap<>();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private TestServer fleet;
+
+    @BeforeEach
+    void start() throws Exception {
+        for (String id : List.of("a", "b", "c")) {
+            servers.put(id, RedisServer.start());
+        }
+        fleet = TestServer.ofNodes(
+                folder,
+                servers.entrySet().stream()
+                        .map(each -> Node.of(each.getKey())
+                                .withAddress(
+                                        "redis://127.0.0.1:" + each.getValue().port()))
+                        .toList(),
+                options ->
+                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
+        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 3);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        fleet.close();
+        for (RedisServer server : servers.values()) {
+            server.signal("CONT");
+            server.close();
+        }
+    }
+
+    private RedisServer server(String id) {
+        return Objects.requireNonNull(servers.get(id));
+    }
+
+    private JsonNode router() throws Exception {
+        return fleet.json("/explain?key=user:42&copies=3").get("router");
+    }
+
+    private String servedBy() throws Exception {
+        return router().get("servedBy").asString();
+    }
+
+    /** How {@code /topology} tells that a node stands. */
+    private JsonNode told(String id) throws Exception {
+        for (JsonNode node : fleet.json("/topology").get("nodes")) {
+            if (node.get("id").asString().equals(id)) {
+                return node;
+            }
+        }
+        throw new AssertionError(id + " is not told");
+    }
+
+    private static boolean holds(RedisServer server) throws IOException {
+        try (TestClient direct = new TestClient(server.port())) {
+            return direct.ask("EXISTS user:42").equals(":1\r\n");
+        }
+    }
+
+    @Test
+    void theStandInIsNamedWhileANodeIsDown() throws Exception {
+        JsonNode list = router().get("owners");
+        String owner = list.get(0).get("node").asString();
+        String next = list.get(1).get("node").asString();
+        assertThat(router().get("policy").asString()).isEqualTo("reroute");
+        assertThat(servedBy()).isEqualTo(owner);
+
+        server(owner).signal("STOP");
+        await().atMost(PATIENCE).until(() -> servedBy().equals(next));
+        assertThat(router().get("owners").get(0).get("state").asString()).isEqualTo("down");
+        assertThat(told(owner).get("state").asString()).isEqualTo("down");
+        assertThat(told(owner).get("cause").asString()).isNotEmpty();
+        assertThat(told(next).get("state").asString()).isEqualTo("up");
+        try (TestClient client = fleet.talk()) {
+            assertThat(client.ask("SET user:42 value")).isEqualTo("+OK\r\n");
+        }
+        assertThat(holds(server(next))).as("what serves the key has it").isTrue();
+
+        server(owner).signal("CONT");
+        await().atMost(PATIENCE).until(() -> owner.equals(servedBy()));
+        assertThat(told(owner).get("state").asString()).isEqualTo("up");
+    }
+
+    @Test
+    void twoThatAreDownAreBothPassedOver() throws Exception {
+        JsonNode list = router().get("owners");
+        server(list.get(0).get("node").asString()).signal("STOP");
+        server(list.get(1).get("node").asString()).signal("STOP");
+        await().atMost(PATIENCE)
+                .until(() -> servedBy().equals(list.get(2).get("node").asString()));
+    }
+}

@@ -1,0 +1,483 @@
+package dev.clockwise.server.memory;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients ask a router with 256 MiB for more than it has. They are refused, and the others are served. */
+@Tag("long")
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SmallMemoryTest {
+    private static final int MIB = 1 << 20;
+    private static final String OK = "+OK\r\n";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<TestClient> clients = new ArrayList<>();
+    private RedisServer a;
+    private RedisServer b;
+    private Topology topology;
+    private SmallRouter router;
+
+    @BeforeEach
+    void start() throws Exception {
+        a = RedisServer.start();
+        b = RedisServer.start();
+        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(List.of(a.port(), b.port())));
+        router = new SmallRouter(folder, topology, 8);
+    }
+
+    @AfterEach
+    void close(TestInfo test) throws IOException {
+        try {
+            System.out.println(test.getDisplayName() + ": " + router.usedMebibytes() + " MiB in use, at most "
+                    + router.peakResidentMebibytes() + " MiB resident");
+        } finally {
+            router.close();
+            a.close();
+            b.close();
+            for (TestClient client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    private TestClient client() throws IOException {
+        TestClient client = router.talk();
+        clients.add(client);
+        return client;
+    }
+
+    private String keyOf(String node) {
+        return IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(key -> Placement.of(topology).owner(key).id().equals(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static byte[] set(String key, int bytes) {
+        return TestClient.request(TestClient.words("SET " + key + " " + "v".repeat(bytes)));
+    }
+
+    /** The beginning of the next reply. */
+    private static String read(TestClient client) throws IOException {
+        byte[] reply = client.read();
+        return new String(reply, 0, Math.min(400, reply.length), ISO_8859_1);
+    }
+
+    private static void writeAndRead(TestClient client, String key, int bytes) throws IOException {
+        client.send(set(key, bytes));
+        assertThat(read(client)).isEqualTo(OK);
+        client.send("GET", key);
+        assertThat(Arrays.mismatch(client.readBytes(), "v".repeat(bytes).getBytes(ISO_8859_1)))
+                .isEqualTo(-1);
+    }
+
+    private void othersAreServed() throws IOException {
+        String key = "other{" + keyOf("a") + "}";
+        for (int i = 0; i < 250; i++) {
+            writeAndRead(client(), key, 100_000);
+        }
+        writeAndRead(client(), key, 2 * MIB);
+    }
+
+    @ParameterizedTest(name = "half-sent requests of {0} MiB")
+    @ValueSource(ints = {1, 20})
+    void halfSentRequests(int mebibytes) throws IOException {
+        byte[] whole = set("half", mebibytes * MIB);
+        byte[] begin = Arrays.copyOf(whole, whole.length - 2);
+        for (int i = 0; i < 400 / mebibytes; i++) {
+            client().send(begin);
+        }
+        List<TestClient> greedy = List.copyOf(clients);
+        othersAreServed();
+        for (TestClient client : greedy) {
+            client.send(new byte[] {'\r', '\n'});
+            assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED this client");
+        }
+    }
+
+    /** Each is smaller than an ordinary request, and more keep coming while the others are served. */
+    @ParameterizedTest(name = "half-sent requests of {0} KB")
+    @ValueSource(ints = {20, 60, 100})
+    void thousandsOfSmallHalfSentRequests(int kilobytes) throws IOException {
+        byte[] whole = set("half", kilobytes * 1000);
+        byte[] begin = Arrays.copyOf(whole, whole.length - 2);
+        for (int i = 0; i < 110_000 / kilobytes; i++) {
+            client().send(begin);
+        }
+        byte[] ordinary = set("other", 150_000);
+        for (int round = 0; round < 25; round++) {
+            List<TestClient> others = new ArrayList<>();
+            while (others.size() < 10) {
+                TestClient other = client();
+                others.add(other);
+                other.send(Arrays.copyOf(ordinary, ordinary.length - 2));
+                client().send(begin);
+            }
+            for (TestClient other : others) {
+                other.send("\r\nGET other\r\n".getBytes(ISO_8859_1));
+            }
+            for (TestClient other : others) {
+                assertThat(read(other)).isEqualTo(OK);
+                assertThat(read(other)).startsWith("$150000\r\n");
+            }
+        }
+    }
+
+    /** The router remembers what it writes at stand-ins. Here these keys have 300 MB. */
+    @Test
+    void keysOfManyNodesThatAreDown() throws Exception {
+        List<Integer> ports = new ArrayList<>(List.of(a.port()));
+        ports.addAll(FreePorts.take(5));
+        topology = Topology.of(topology.rule(), TestFleet.nodes(ports));
+        router.close();
+        router = new SmallRouter(Files.createDirectory(folder.resolve("reroute")), topology, 2, FailurePolicy.REROUTE);
+        TestClient client = client();
+        List<String> keys = Stream.of("b", "c", "d", "e", "f").map(this::keyOf).toList();
+        for (String key : keys) {
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> client.ask("GET " + key).equals("$-1\r\n"));
+        }
+        for (String key : keys) {
+            String name = "{" + key + "}" + "k".repeat(200_000);
+            for (int i = 0; i < 300; i++) {
+                client.send("DEL", name + i);
+                assertThat(read(client)).isEqualTo(":0\r\n");
+            }
+        }
+        assertThat(router.usedMebibytes()).isLessThan(128);
+        othersAreServed();
+    }
+
+    @Test
+    void queuedTransactions() throws IOException {
+        byte[] echo = TestClient.request(TestClient.words("ECHO " + "v".repeat(1_000_000)));
+        for (int i = 0; i < 400; i++) {
+            TestClient client = client();
+            assertThat(client.ask("MULTI")).isEqualTo(OK);
+            client.send(echo);
+            assertThat(read(client)).isEqualTo("+QUEUED\r\n");
+        }
+        List<TestClient> greedy = List.copyOf(clients);
+        othersAreServed();
+        for (TestClient client : greedy) {
+            assertThat(client.ask("DISCARD")).containsAnyOf(OK, "-OVERLOADED this client");
+        }
+    }
+
+    @Test
+    void aReplyThatIsTooLargeFailsAlone() throws IOException {
+        TestClient client = client();
+        writeAndRead(client, keyOf("a"), MIB);
+        writeAndRead(client, keyOf("b"), MIB);
+        String one = " " + keyOf("a");
+        String both = one + " " + keyOf("b");
+        int count = 0;
+        for (String keys : List.of(one.repeat(150), both.repeat(75), both.repeat(25))) {
+            // The write is behind it on the shared connection. It would fail if that broke.
+            client.send(("MGET" + keys + "\r\nINCR n{" + keyOf("a") + "}\r\n").getBytes(ISO_8859_1));
+            assertThat(read(client)).startsWith("-TOOLARGE ");
+            assertThat(client.readNumber()).isEqualTo(++count);
+        }
+        assertThat(client.ask(TestClient.words("MGET" + both.repeat(15))).length)
+                .isGreaterThan(30 * MIB);
+        client.send("EVAL", "return {ok=string.rep('x',40000000)}", "1", keyOf("a"));
+        assertThat(read(client)).startsWith("-TOOLARGE ");
+        othersAreServed();
+    }
+
+    @Test
+    void whatCanBeWrittenCanBeRead() throws IOException {
+        long limit = 0;
+        for (int mebibytes : new int[] {34, 60}) {
+            TestClient client = client();
+            client.send(set("k", mebibytes * MIB));
+            String refusal = read(client);
+            assertThat(refusal).startsWith("-ERR Protocol error: a frame must be at most ");
+            limit = Long.parseLong(refusal.replaceAll("\\D", ""));
+        }
+        assertThat(limit).isGreaterThan(30 * MIB);
+        for (int i = 0; i < 3; i++) {
+            writeAndRead(client(), "k", (int) limit - "*3..$3..SET..$1..k..$12345678....".length());
+        }
+    }
+
+    @Test
+    void aPipelineOfLargeRepliesKeepsItsConnection() throws IOException {
+        writeAndRead(client(), "k", 30 * MIB);
+        TestClient client = client();
+        // After a pipeline of small replies the router expects no large ones. So the write does not wait.
+        client.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
+        assertThat(read(client) + read(client)).isEqualTo("$-1\r\n$-1\r\n");
+        client.send(("GET k\r\n".repeat(6) + "RPUSH done{k} 1\r\n").getBytes(ISO_8859_1));
+        assertThat(client().ask("BLPOP done{k} 0")).startsWith("*2");
+        assertThat(read(client)).startsWith("$");
+        for (int i = 1; i < 6; i++) {
+            assertThat(read(client)).containsAnyOf("$" + 30 * MIB, "-TOOLARGE ");
+        }
+        assertThat(client.readNumber()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWriteWaitsBehindLargeReads(boolean newClient) throws IOException {
+        String key = keyOf("a");
+        TestClient writer = client();
+        writer.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
+        assertThat(read(writer) + read(writer)).isEqualTo("$-1\r\n$-1\r\n");
+        writeAndRead(writer, key, 20 * MIB);
+        TestClient client = newClient ? client() : writer;
+        for (int i = 0; i < 200; i++) {
+            client.ask("PING");
+        }
+        try (TestClient direct = a.connect()) {
+            direct.ask("CONFIG RESETSTAT");
+            client.send((("GET " + key + "\r\n").repeat(6) + "DEL " + key + "\r\n").getBytes(ISO_8859_1));
+            await().until(() -> direct.ask("INFO commandstats").contains("cmdstat_get:")
+                    && !direct.ask("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
+        }
+        for (int i = 0; i < 6; i++) {
+            assertThat(read(client)).startsWith("$" + 20 * MIB);
+        }
+        assertThat(client.readNumber()).isOne();
+    }
+
+    @Test
+    void aValueThatGrewTooLargeIsReadInParts() throws IOException {
+        TestClient client = client();
+        String key = keyOf("a");
+        int part = 20 * MIB;
+        byte[] expected = new byte[part];
+        expected[part - 1] = 1;
+        client.ask("SETRANGE " + key + " " + (part - 1) + " \1");
+        client.ask("SETBIT " + key + " " + (16L * part - 1) + " 1");
+        client.ask("APPEND " + key + " " + new String(expected, ISO_8859_1));
+        client.send("GET", key);
+        othersAreServed();
+        assertThat(read(client)).startsWith("-TOOLARGE ").contains("GETRANGE");
+        for (int from = 0; from < 3 * part; from += part) {
+            client.send("GETRANGE", key, "" + from, "" + (from + part - 1));
+            assertThat(Arrays.mismatch(client.readBytes(), expected)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void commandsThatBlock() throws IOException {
+        byte[] request = TestClient.request(TestClient.words("BLPOP {k}" + "k".repeat(6 * MIB) + " 0"));
+        for (int i = 0; i < 50; i++) {
+            client().send(request);
+        }
+        othersAreServed();
+    }
+
+    @Test
+    void repliesThatNobodyReads() throws IOException {
+        writeAndRead(client(), keyOf("a"), 10 * MIB);
+        for (int i = 0; i < 40; i++) {
+            client().send("GET", keyOf("a"));
+        }
+        othersAreServed();
+    }
+
+    @Test
+    void requestsForANodeThatHangs() throws Exception {
+        byte[] request = set(keyOf("b"), MIB);
+        b.signal("STOP");
+        for (int i = 0; i < 400; i++) {
+            client().send(request);
+        }
+        List<TestClient> greedy = List.copyOf(clients);
+        othersAreServed();
+        b.signal("CONT");
+        for (TestClient client : greedy) {
+            assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED ", "-NODEDOWN ", "-OUTCOMEUNKNOWN ");
+        }
+    }
+
+    private TestClient sendGets(int thousands) throws IOException {
+        TestClient client = client();
+        writeAndRead(client, "user:1234567", 100);
+        byte[] thousand =
+                "*2\r\n$3\r\nGET\r\n$12\r\nuser:1234567\r\n".repeat(1000).getBytes(ISO_8859_1);
+        for (int i = 0; i < thousands; i++) {
+            client.send(thousand);
+        }
+        return client;
+    }
+
+    @Test
+    void aMillionRequestsBeforeTheFirstReplyIsRead() throws IOException {
+        TestClient client = sendGets(1000);
+        long bytes = 0;
+        for (int i = 0; i < 1_000_000; i++) {
+            bytes += client.readBytes().length;
+        }
+        assertThat(bytes).isEqualTo(100_000_000);
+    }
+
+    @Test
+    void fiveMillionAreRefusedInWords() throws IOException {
+        TestClient client = sendGets(5000);
+        String reply = read(client);
+        while (reply.startsWith("$100\r\n")) {
+            reply = read(client);
+        }
+        assertThat(reply).startsWith("-OVERLOADED this client");
+        assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void aFenceThatIsTooLargeToReadIsCorrected() throws IOException {
+        TestClient client = client();
+        String key = keyOf("a");
+        assertThat(client.ask("EVAL return(redis.call('SETRANGE','clockwise:fence'," + 33 * MIB + ",'x')) 1 " + key))
+                .startsWith(":");
+        client.ask("HELLO 3"); // this needs a new connection, which reads the fence
+        await().untilAsserted(() -> assertThat(client.ask("SET " + key + " v")).isEqualTo(OK));
+    }
+
+    private List<TestClient> subscribers(int count, String command) throws IOException {
+        List<TestClient> all = new ArrayList<>();
+        while (all.size() < count) {
+            TestClient client = client();
+            assertThat(client.ask(command)).endsWith(":1\r\n");
+            all.add(client);
+        }
+        return all;
+    }
+
+    private static void publish(TestClient client, String channel, int bytes) throws IOException {
+        assertThat(client.ask("PUBLISH " + channel + " " + "v".repeat(bytes))).startsWith(":");
+    }
+
+    @Test
+    void aMessageThatIsTooLargeClosesOnlyItsSubscribers() throws IOException {
+        String channel = "{" + keyOf("a") + "}";
+        List<TestClient> others = subscribers(8, "SUBSCRIBE " + channel + "other");
+        List<TestClient> missing = subscribers(1, "SUBSCRIBE " + channel);
+        missing.addAll(subscribers(1, "PSUBSCRIBE {*}"));
+        try (TestClient direct = a.connect()) {
+            direct.send("CONFIG", "SET", "client-output-buffer-limit", "pubsub 0 0 0");
+            assertThat(read(direct)).isEqualTo(OK);
+            publish(direct, channel, 33 * MIB);
+            publish(direct, channel + "other", 3);
+        }
+        for (TestClient client : others) {
+            assertThat(read(client)).endsWith("\nvvv\r\n");
+        }
+        for (TestClient client : missing) {
+            assertThat(client.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void aMessageCountsOnceForAllSubscribersOfAThread() throws IOException {
+        List<TestClient> all = subscribers(40, "SUBSCRIBE news");
+        publish(client(), "news", 5 * MIB);
+        for (TestClient client : all) {
+            assertThat(client.read().length).isGreaterThan(5 * MIB);
+        }
+    }
+
+    @Test
+    void messagesThatNobodyReads() throws IOException {
+        subscribers(16, "SUBSCRIBE news");
+        TestClient reader = subscribers(1, "SUBSCRIBE news").get(0);
+        TestClient publisher = client();
+        for (int i = 0; i < 160; i++) {
+            publish(publisher, "news", MIB / 4);
+            assertThat(reader.read().length).isGreaterThan(MIB / 4);
+        }
+    }
+
+    @Test
+    void aPipelineOfLargeReadsWaitsForItsClient() throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
+        try (TestClient client = new TestClient(socket);
+                TestClient direct = a.connect()) {
+            writeAndRead(client, keyOf("a"), MIB);
+            writeAndRead(client, keyOf("b"), MIB + 1);
+            for (int i = 0; i < 200; i++) {
+                client.ask("PING"); // after small replies, the router sends many commands at once
+            }
+            String reads = "GET <a>\r\nGET <b>\r\nMGET <a> <b>\r\n"
+                    .replace("<a>", keyOf("a"))
+                    .replace("<b>", keyOf("b"));
+            client.send((reads.repeat(40) + "RESET\r\n").getBytes(ISO_8859_1));
+            socket.shutdownOutput();
+            // The node has sent all that it was asked for, and the client has read nothing.
+            await().until(() -> OnTwoServers.count(direct, "cmdstat_mget") > 0
+                    && !direct.ask("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
+            for (int i = 0; i < 40; i++) {
+                assertThat(read(client)).startsWith("$" + MIB);
+                assertThat(read(client)).startsWith("$" + (MIB + 1));
+                assertThat(client.read().length).isGreaterThan(2 * MIB);
+            }
+            assertThat(read(client)).isEqualTo("+RESET\r\n");
+            assertThat(client.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void whatOtherCommandsWriteCanBeRead() throws IOException {
+        TestClient client = client();
+        int parts = 30; // some collectors keep a part of -Xmx for themselves
+        String value = "v".repeat(MIB + 30_000);
+        List<String> keys = IntStream.range(0, parts)
+                .mapToObj(i -> i + "{" + keyOf(i < 12 ? "a" : "b") + "}")
+                .toList();
+        for (List<String> pair : List.of(
+                List.of("MSET " + String.join(" " + value + " ", keys) + " " + value, "MGET " + String.join(" ", keys)),
+                List.of("RPUSH list" + (" " + value).repeat(parts), "LRANGE list 0 -1"),
+                List.of("RPUSH queue " + value.repeat(parts), "BLPOP queue 0"))) {
+            assertThat(client.ask(pair.get(0))).doesNotStartWith("-");
+            byte[] reply = client.ask(TestClient.words(pair.get(1)));
+            assertThat(reply.length).as(pair.get(1)).isGreaterThan(parts * value.length());
+        }
+    }
+
+    @Test
+    void theLargestReplyIsJoinedHoweverItIsSpread() throws IOException {
+        TestClient client = client();
+        writeAndRead(client, keyOf("a"), 32_000);
+        writeAndRead(client, keyOf("b"), 32_000);
+        for (int atA = 50; atA <= 500; atA += 50) {
+            String keys = (" " + keyOf("a")).repeat(atA) + (" " + keyOf("b")).repeat(1000 - atA);
+            assertThat(client.ask(TestClient.words("MGET" + keys)).length).isGreaterThan(32_000_000);
+        }
+    }
+}

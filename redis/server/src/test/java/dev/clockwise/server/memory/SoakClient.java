@@ -1,0 +1,215 @@
+package dev.clockwise.server.memory;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.List;
+
+/** One client of the soak. Only it writes its keys, so it knows what each reply must be. */
+final class SoakClient implements AutoCloseable {
+    enum Kind {
+        PIPELINE,
+        TRANSACTION,
+        BLOCKING,
+        CHANNEL,
+        SLOW_READER,
+        HALF_CLOSER,
+        GARBAGE,
+        ON_DYING_NODE,
+        HOARDER,
+        GLUTTON
+    }
+
+    private static final String OK = "+OK\r\n";
+    private static final String ABORTED = "-EXECABORT Transaction discarded because of previous errors. ";
+    private static final String LARGE = "v".repeat(64 << 10);
+    private static final byte[] HALF_SENT =
+            ("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$9000000\r\n" + "v".repeat(8_000_000)).getBytes(ISO_8859_1);
+
+    final Kind kind;
+    private final int port;
+    private final String key;
+    private final String absent;
+    private TestClient talk;
+    private long turns;
+    private long counter;
+    private long replies;
+
+    SoakClient(Kind kind, int port, String key, String absent) throws IOException {
+        this.kind = kind;
+        this.port = port;
+        this.key = key;
+        this.absent = absent;
+        this.talk = new TestClient(port);
+    }
+
+    long turns() {
+        return turns;
+    }
+
+    long replies() {
+        return replies;
+    }
+
+    /** Reads what the last turn left open, and asks for more. So the router has work for it between its turns. */
+    void turn(TestClient partner) throws IOException {
+        if (turns > 0) {
+            check(partner);
+        }
+        turns++;
+        switch (kind) {
+            case PIPELINE -> send(("INCR " + key + "\r\nMGET " + key + " " + absent + "\r\n").repeat(25));
+            case TRANSACTION -> send("WATCH " + key + "\r\nMULTI\r\nINCR " + key + "\r\n");
+            case BLOCKING -> talk.send("BLPOP", key, "0");
+            case CHANNEL -> talk.send("SUBSCRIBE", key);
+            case SLOW_READER -> {
+                talk.send("SET", key, value() + LARGE);
+                send(("GET " + key + "\r\n").repeat(100));
+            }
+            case HALF_CLOSER -> {
+                Socket socket = reconnect();
+                send(("INCR " + key + "\r\n").repeat(50));
+                socket.shutdownOutput();
+            }
+            case GARBAGE -> {
+                reconnect();
+                send(List.of("*x\r\n", "*1\r\n\0\1\2", "*1\r\n$-7\r\n", "GET \"open\r\n")
+                        .get((int) (turns % 4)));
+            }
+            case ON_DYING_NODE -> askDyingNode(key + turns);
+            case HOARDER -> {
+                reconnect();
+                talk.send(HALF_SENT);
+            }
+            case GLUTTON -> {
+                talk.send("SET", key, LARGE);
+                send("MGET" + (" " + key).repeat(800) + "\r\n");
+            }
+        }
+    }
+
+    /** Reads and checks the replies of the last turn. */
+    void check(TestClient partner) throws IOException {
+        switch (kind) {
+            case PIPELINE -> {
+                for (int i = 0; i < 25; i++) {
+                    expect(":" + ++counter + "\r\n");
+                    expect("*2\r\n" + blob("" + counter) + "$-1\r\n");
+                }
+            }
+            case TRANSACTION -> {
+                talk.send("EXEC");
+                expect(OK, OK, "+QUEUED\r\n", "*1\r\n:" + turns + "\r\n");
+            }
+            case BLOCKING -> {
+                assertThat(partner.ask("RPUSH " + key + " " + value())).isEqualTo(":1\r\n");
+                expect("*2\r\n" + blob(key) + blob(value()));
+            }
+            case CHANNEL -> {
+                expect("*3\r\n" + blob("subscribe") + blob(key) + ":1\r\n");
+                assertThat(partner.ask("PUBLISH " + key + " " + value())).isEqualTo(":1\r\n");
+                expect("*3\r\n" + blob("message") + blob(key) + blob(value()));
+            }
+            case SLOW_READER -> {
+                expect(OK);
+                String reply = blob(value() + LARGE);
+                for (int i = 0; i < 100; i++) {
+                    expect(reply);
+                }
+            }
+            case HALF_CLOSER -> {
+                for (int i = 0; i < 50; i++) {
+                    expect(":" + ++counter + "\r\n");
+                }
+                assertThat(talk.isClosed()).isTrue();
+            }
+            case GARBAGE -> {
+                assertThat(read()).startsWith("-ERR Protocol error");
+                assertThat(talk.isClosed()).isTrue();
+            }
+            case ON_DYING_NODE -> checkDyingNode(key + turns, partner);
+            case HOARDER -> {} // its request is never whole
+            case GLUTTON -> {
+                expect(OK);
+                assertThat(read()).startsWith("-TOOLARGE ");
+            }
+        }
+    }
+
+    /** Plain commands, a transaction and a blocking command take turns. */
+    private void askDyingNode(String fresh) throws IOException {
+        String writeAndRead = "SET " + fresh + " " + value() + " EX 60\r\nGET " + fresh + "\r\n";
+        switch ((int) (turns % 3)) {
+            case 0 -> send(writeAndRead);
+            case 1 -> send("MULTI\r\n" + writeAndRead + "EXEC\r\n");
+            default -> talk.send("BLPOP", fresh, "2");
+        }
+    }
+
+    /** A value may be gone with its node. But each command is answered, and a transaction is whole. */
+    private void checkDyingNode(String fresh, TestClient partner) throws IOException {
+        switch ((int) (turns % 3)) {
+            case 0 -> {
+                expectOrNodeError(OK);
+                expectOrNodeError(blob(value()), "$-1\r\n");
+            }
+            case 1 -> {
+                expect(OK, "+QUEUED\r\n", "+QUEUED\r\n");
+                requireOrNodeError(read().replace(ABORTED, "-"), "*2\r\n" + OK + blob(value()));
+            }
+            default -> {
+                requireOrNodeError(partner.ask("RPUSH " + fresh + " " + value()), ":1\r\n");
+                expectOrNodeError("*2\r\n" + blob(fresh) + blob(value()), "*-1\r\n");
+            }
+        }
+    }
+
+    private void expectOrNodeError(String... allowed) throws IOException {
+        requireOrNodeError(read(), allowed);
+    }
+
+    private static void requireOrNodeError(String reply, String... allowed) {
+        if (!List.of(allowed).contains(reply)) {
+            assertThat(reply).containsPattern("^-(NODEDOWN|OUTCOMEUNKNOWN) node .?[cd].? at");
+        }
+    }
+
+    private void expect(String... expected) throws IOException {
+        for (String reply : expected) {
+            assertThat(read()).isEqualTo(reply);
+        }
+    }
+
+    private String read() throws IOException {
+        replies++;
+        return new String(talk.read(), ISO_8859_1);
+    }
+
+    private String value() {
+        return key + "/" + turns;
+    }
+
+    private Socket reconnect() throws IOException {
+        talk.close();
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        talk = new TestClient(socket);
+        return socket;
+    }
+
+    private void send(String text) throws IOException {
+        talk.send(text.getBytes(ISO_8859_1));
+    }
+
+    private static String blob(String text) {
+        return "$" + text.length() + "\r\n" + text + "\r\n";
+    }
+
+    @Override
+    public void close() throws IOException {
+        talk.close();
+    }
+}

@@ -1,0 +1,181 @@
+package dev.clockwise.server.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.memory.SoakClient.Kind;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * 2,000 clients of every kind at a router with 256 MiB. Node c is killed and replaced, and node d joins and leaves. Clients
+ * of nodes a and b must notice nothing. It runs for a minute, or for {@code -Dsoak.minutes}.
+ */
+@Tag("long")
+class SoakTest {
+    private static final int CLIENTS = 2000;
+    private static final int THREADS = 20;
+    private static final int STEP_SECONDS = 3;
+    private static final List<Kind> COMMON = List.of(
+            Kind.PIPELINE,
+            Kind.TRANSACTION,
+            Kind.BLOCKING,
+            Kind.CHANNEL,
+            Kind.HALF_CLOSER,
+            Kind.GARBAGE,
+            Kind.ON_DYING_NODE);
+
+    private final List<RedisServer> servers = new ArrayList<>();
+    private final List<SoakClient> clients = new ArrayList<>();
+    private final CountDownLatch over = new CountDownLatch(1);
+    private long epoch;
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
+    void nobodyIsHurtByAnother(@TempDir Path folder) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        try {
+            while (servers.size() < 4) {
+                servers.add(RedisServer.start());
+            }
+            try (SmallRouter router = new SmallRouter(folder, next(4), 2)) {
+                soak(router, threads);
+            }
+        } finally {
+            over.countDown();
+            threads.shutdownNow();
+            servers.forEach(RedisServer::close);
+            for (SoakClient client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    private void soak(SmallRouter router, ExecutorService threads) throws Exception {
+        Placement placement = Placement.of(next(4));
+        for (int i = 0; i < CLIENTS; i++) {
+            Kind kind = i == 2
+                    ? Kind.GLUTTON
+                    : i % 100 == 0 ? Kind.HOARDER : i % 100 == 1 ? Kind.SLOW_READER : COMMON.get(i % COMMON.size());
+            clients.add(new SoakClient(
+                    kind,
+                    router.port(),
+                    key(placement, "k" + i, kind == Kind.ON_DYING_NODE ? "cd" : "ab"),
+                    key(placement, "none" + i, "ab")));
+        }
+        List<Future<?>> running = new ArrayList<>();
+        for (int from = 0; from < CLIENTS; from += CLIENTS / THREADS) {
+            List<SoakClient> some = clients.subList(from, from + CLIENTS / THREADS);
+            running.add(threads.submit(() -> drive(router, some)));
+        }
+        List<Integer> heap = new ArrayList<>();
+        List<Integer> buffers = new ArrayList<>();
+        int steps = Integer.getInteger("soak.minutes", 1) * 60 / STEP_SECONDS;
+        for (int step = 0; step < steps && !over.await(STEP_SECONDS, TimeUnit.SECONDS); step++) {
+            disturb(router, step);
+            SmallRouter.Used used = router.used();
+            heap.add(used.heap());
+            buffers.add(used.buffers());
+        }
+        over.countDown();
+        for (Future<?> each : running) {
+            each.get();
+        }
+        System.out.println("soak: "
+                + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most "
+                + router.peakResidentMebibytes() + " MiB resident, MiB of heap: " + heap + ", of buffers: " + buffers);
+        assertThat(clients).allMatch(client -> client.turns() > 1);
+        // A leak raises the floor of the heap. Buffers come and go with the hoarders, so they are judged at the end.
+        assertThat(Collections.min(heap.subList(steps * 3 / 4, steps)))
+                .as("the heap is flat: %s", heap)
+                .isLessThanOrEqualTo(Collections.min(heap.subList(steps / 4, steps / 2)) + 4);
+        for (SoakClient client : clients) {
+            client.close();
+        }
+        try (TestClient talk = router.talk()) {
+            while (talk.ask("CLIENT LIST")
+                            .lines()
+                            .filter(line -> line.startsWith("id="))
+                            .count()
+                    > 1) {
+                Thread.onSpinWait();
+            }
+            int left = router.usedMebibytes();
+            System.out.println("soak: " + left + " MiB in use after the clients have left");
+            assertThat(left).isLessThan(40);
+            assertThat(talk.ask("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20)))
+                    .as("the new node serves, and there is room")
+                    .isEqualTo("+OK\r\n");
+        }
+    }
+
+    private void disturb(SmallRouter router, int step) throws IOException, InterruptedException {
+        switch (step % 4) {
+            case 0 -> servers.get(2).close();
+            case 1 -> {
+                servers.set(2, RedisServer.start());
+                router.change(next(4));
+            }
+            case 2 -> router.change(next(3));
+            default -> router.change(next(4));
+        }
+    }
+
+    private void drive(SmallRouter router, List<SoakClient> some) {
+        SoakClient current = some.get(0);
+        try (TestClient partner = router.talk()) {
+            while (over.getCount() > 0) {
+                for (SoakClient client : some) {
+                    current = client;
+                    client.turn(partner);
+                }
+            }
+            for (SoakClient client : some) {
+                current = client;
+                client.check(partner);
+            }
+        } catch (IOException | AssertionError e) {
+            throw new AssertionError(current.kind + " in turn " + current.turns(), e);
+        } finally {
+            over.countDown();
+        }
+    }
+
+    private Topology next(int nodes) {
+        return Topology.of(
+                        RingRule.NATIVE.withTag(HashTag.BRACES),
+                        TestFleet.nodes(servers.stream()
+                                .limit(nodes)
+                                .map(RedisServer::port)
+                                .toList()))
+                .withEpoch(++epoch);
+    }
+
+    /** A key that one of these nodes owns. */
+    private static String key(Placement placement, String name, String nodes) {
+        return IntStream.range(0, 1000)
+                .mapToObj(i -> "{" + name + "." + i + "}")
+                .filter(key -> nodes.contains(placement.owner(key).id()))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,186 @@
+package dev.clockwise.server.stores;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.FleetEvents;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.RedisListenerOptions;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.VersionConflictException;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.Store;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.core.ConditionFactory;
+
+/** Twenty routers in front of two Redis servers. Each has its own connection to the store. */
+final class ManyRouters implements AutoCloseable {
+
+    static final int COUNT = 20;
+
+    private final List<RedisServer> nodes = new ArrayList<>();
+    private final List<Router> routers = new ArrayList<>();
+    private final Queue<String> wrongs = new ConcurrentLinkedQueue<>();
+    private final AtomicLong commands = new AtomicLong();
+    private final ScheduledExecutorService clients = Executors.newSingleThreadScheduledExecutor();
+
+    private final class Router implements FleetEvents {
+        /** When each version began to serve, in nanoseconds. */
+        private final NavigableMap<Long, Long> served = new ConcurrentSkipListMap<>();
+
+        private final TopologySource source;
+        private final RedisListener listener;
+        private final TestClient client;
+
+        Router(String name) throws IOException {
+            source = TopologySource.open(name);
+            FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofSeconds(10)))
+                    .plus(this);
+            listener = RedisListener.start(
+                    source,
+                    new RedisListenerOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, options));
+            client = new TestClient(listener.address().getPort());
+        }
+
+        @Override
+        public void onTopology(Revision revision) {
+            if (served.higherKey(revision.version()) != null) {
+                wrongs.add("version " + revision.version() + " was served after " + served.lastKey());
+            }
+            served.putIfAbsent(revision.version(), System.nanoTime());
+        }
+
+        boolean serves(long version) {
+            return served.containsKey(version) && listener.fleet().table().version() == version && !missesStore();
+        }
+
+        boolean missesStore() {
+            return listener.fleet().storeAway() != null;
+        }
+    }
+
+    /** Publishes version 1 and starts the routers. Each half of them knows the store by its own name. */
+    void start(String firstHalf, String secondHalf) throws IOException, InterruptedException {
+        nodes.add(RedisServer.start());
+        nodes.add(RedisServer.start());
+        try (Store store = Stores.open(firstHalf)) {
+            StoreSource.create(store, Revision.of(1, topology(1)), "first", false);
+        }
+        while (routers.size() < COUNT) {
+            routers.add(new Router(routers.size() < COUNT / 2 ? firstHalf : secondHalf));
+        }
+    }
+
+    /** From now on a client of each router writes keys. */
+    void startClients() {
+        var unused = clients.scheduleWithFixedDelay(() -> routers.forEach(this::write), 0, 20, TimeUnit.MILLISECONDS);
+    }
+
+    private void write(Router router) {
+        try {
+            String reply = router.client.ask("SET k" + commands.incrementAndGet() % 101 + " v");
+            if (!reply.startsWith("+OK")) {
+                wrongs.add(reply);
+            }
+        } catch (IOException | RuntimeException e) {
+            wrongs.add(e.toString());
+        }
+    }
+
+    /** Each version moves keys. */
+    private Topology topology(long version) {
+        return Topology.of(
+                TestFleet.node('a', nodes.get(0).port()),
+                TestFleet.node('b', nodes.get(1).port()).withWeight(1 + (int) (version % 3)));
+    }
+
+    /** Proposes the next version. Empty if another writer was first. */
+    Optional<Revision> change(TopologySource writer, String command) {
+        Revision now = writer.current();
+        try {
+            return Optional.of(writer.propose(now.version(), now.then(topology(now.version() + 1)), command)
+                    .toCompletableFuture()
+                    .join());
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof VersionConflictException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Waits until all serve a version and see their store. */
+    void awaitAll(long version) {
+        patiently().until(() -> routers.stream().allMatch(router -> router.serves(version)));
+    }
+
+    /** Waits until so many routers say that their store is away, and the others serve a version. */
+    void awaitAway(int count, long version) {
+        patiently()
+                .until(() -> routers.stream().filter(Router::missesStore).count() == count
+                        && routers.stream().allMatch(router -> router.missesStore() || router.serves(version)));
+    }
+
+    /** When the last router began to serve a version, by {@link System#nanoTime}. */
+    long arrival(long version) {
+        return routers.stream()
+                .mapToLong(router -> requireNonNull(router.served.get(version)))
+                .max()
+                .orElseThrow();
+    }
+
+    /** All clients are being served, none has had an error, and no router went back. */
+    void assertNothingWentWrong() {
+        long before = commands.get();
+        patiently().until(() -> commands.get() > before + COUNT);
+        assertThat(wrongs).isEmpty();
+    }
+
+    long commands() {
+        return commands.get();
+    }
+
+    static ConditionFactory patiently() {
+        return await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20));
+    }
+
+    /** A row for bench/agreement. */
+    static void print(String store, String what, String result) {
+        System.out.println("| " + store + " | " + what + " | " + result + " |");
+    }
+
+    @Override
+    public void close() throws IOException {
+        clients.shutdownNow();
+        for (Router router : routers) {
+            router.client.close();
+            router.listener.close();
+            router.source.close();
+        }
+        nodes.forEach(RedisServer::close);
+    }
+}

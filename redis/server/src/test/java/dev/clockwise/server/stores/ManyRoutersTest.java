@@ -1,0 +1,171 @@
+package dev.clockwise.server.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.Ensemble;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.StoreException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Twenty routers with clients follow a store of three members. Times are printed, and not asserted. */
+@Tag("long")
+@ParameterizedClass
+@ValueSource(strings = {"zk", "etcd"})
+class ManyRoutersTest {
+
+    private final String scheme;
+    private final ManyRouters routers = new ManyRouters();
+    /** One before each member. Half of the routers go through them. */
+    private final List<FaultProxy> proxies = new ArrayList<>();
+
+    private final Ensemble ensemble;
+    private final String name;
+
+    ManyRoutersTest(String scheme) throws Exception {
+        this.scheme = scheme;
+        ensemble = Ensemble.start(scheme, 3);
+        name = ensemble.name("/site");
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        for (int port : ensemble.ports()) {
+            proxies.add(FaultProxy.start(port));
+        }
+        routers.start(name, ensemble.name(proxies.stream().map(FaultProxy::port).toList(), "/site"));
+        routers.startClients();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (ensemble) {
+            routers.close();
+            proxies.forEach(FaultProxy::close);
+        }
+    }
+
+    @Test
+    void fourWritersMakeTwoHundredChangesAndNoneIsLost() throws Exception {
+        Map<String, Revision> accepted = new ConcurrentHashMap<>();
+        Callable<Integer> fiftyChanges = () -> {
+            int conflicts = 0;
+            try (TopologySource writer = TopologySource.open(name)) {
+                for (int done = 0; done < 50; ) {
+                    String command = Thread.currentThread().getName() + " try " + (done + conflicts);
+                    Optional<Revision> published = routers.change(writer, command);
+                    if (published.isPresent()) {
+                        accepted.put(command, published.get());
+                        done++;
+                    } else {
+                        conflicts++;
+                    }
+                }
+            }
+            return conflicts;
+        };
+        int conflicts = 0;
+        ExecutorService writers = Executors.newFixedThreadPool(4);
+        try {
+            for (Future<Integer> writer : writers.invokeAll(Collections.nCopies(4, fiftyChanges))) {
+                conflicts += writer.get();
+            }
+        } finally {
+            writers.shutdownNow();
+        }
+
+        routers.awaitAll(201);
+        routers.assertNothingWentWrong();
+        assertThat(conflicts).isPositive();
+        try (TopologySource reader = TopologySource.open(name)) {
+            assertThat(reader.history(2, 201).stream()
+                            .collect(Collectors.toMap(HistoryEntry::command, HistoryEntry::revision)))
+                    .hasSize(200)
+                    .isEqualTo(accepted);
+        }
+        ManyRouters.print(scheme, "200 changes by four writers", conflicts + " conflicts");
+    }
+
+    @Test
+    void clientsSeeNoFaultOfTheStore() throws Exception {
+        try (TopologySource writer = TopologySource.open(name)) {
+            int leader = ensemble.leader();
+            ensemble.kill(leader);
+            recover(writer, "the leader is killed");
+            ensemble.restart(leader);
+            recover(writer, "that member is restarted");
+
+            ensemble.forget();
+            recover(writer, scheme.equals("zk") ? "all sessions expire" : "compacted under the watches");
+
+            proxies.get(0).become(Fault.DEAF);
+            recover(writer, "one member goes silent for 10 routers, and stays so");
+
+            for (FaultProxy proxy : proxies) {
+                proxy.become(Fault.MUTE);
+            }
+            publish(writer);
+            long missed = publish(writer);
+            routers.awaitAway(ManyRouters.COUNT / 2, missed);
+            routers.assertNothingWentWrong();
+            ensemble.forget();
+            for (FaultProxy proxy : proxies) {
+                proxy.become(Fault.NONE); // Connections that lost bytes stay silent.
+            }
+            recover(() -> missed, "10 routers were cut off, and missed two changes");
+
+            for (int member = 0; member < 3; member++) {
+                ensemble.kill(member);
+            }
+            routers.awaitAway(ManyRouters.COUNT, missed);
+            routers.assertNothingWentWrong();
+            for (int member = 0; member < 3; member++) {
+                ensemble.restart(member);
+            }
+            recover(writer, "all members were killed, and are restarted");
+        }
+        ManyRouters.print(scheme, "clients during these faults", routers.commands() + " commands, 0 errors");
+    }
+
+    private void recover(TopologySource writer, String cause) {
+        recover(() -> publish(writer), cause);
+    }
+
+    private void recover(LongSupplier version, String cause) {
+        long begin = System.nanoTime();
+        routers.awaitAll(version.getAsLong());
+        ManyRouters.print(
+                scheme, cause, "right after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
+        routers.assertNothingWentWrong();
+    }
+
+    private long publish(TopologySource writer) {
+        return ManyRouters.patiently()
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof StoreException)
+                .until(() -> routers.change(writer, "after a fault"), Optional::isPresent)
+                .orElseThrow()
+                .version();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.clockwise.wire.command;
+
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Assumptions;
+
+/** Asks a real server. */
+final class RedisClient implements AutoCloseable {
+
+    private final TestClient talk;
+
+    RedisClient(RedisServer server) throws IOException {
+        talk = server.connect();
+    }
+
+    /** A request of these words. */
+    static Request request(String... words) {
+        byte[][] bytes = new byte[words.length][];
+        for (int i = 0; i < words.length; i++) {
+            bytes[i] = words[i].getBytes(StandardCharsets.UTF_8);
+        }
+        return RequestReader.request(UnpooledByteBufAllocator.DEFAULT, bytes);
+    }
+
+    Value ask(String... words) {
+        try {
+            talk.send(words);
+            return ValueParser.parse(Unpooled.wrappedBuffer(talk.read()));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Ends the calling test where the server is not of the version that the table is of. */
+    RedisClient ofTheTable() {
+        String info = ask("INFO", "server").toString();
+        int start = info.indexOf("redis_version:") + "redis_version:".length();
+        String version = info.substring(start, info.indexOf('\r', start));
+        Assumptions.assumeTrue(
+                version.startsWith("7.0."), () -> "redis-server is " + version + ", and the table of commands of 7.0");
+        return this;
+    }
+
+    @Override
+    public void close() throws IOException {
+        talk.close();
+    }
+}

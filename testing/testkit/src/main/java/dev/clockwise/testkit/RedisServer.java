@@ -1,0 +1,162 @@
+package dev.clockwise.testkit;
+
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.local.RedisBinary;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A real Redis server of a test: a {@link LocalRedis} that may also be a node of a Redis Cluster.
+ *
+ * <p>No Redis needs to be installed. {@code CLOCKWISE_REDIS} picks the program, as {@link RedisBinary#chosen()} tells. Safe for
+ * use by several threads.
+ */
+public final class RedisServer implements AutoCloseable {
+    private static final int ATTEMPTS = 5;
+
+    /** The port of the bus of a cluster is that of the server and this. */
+    private static final int BUS = 10_000;
+
+    private final LocalRedis redis;
+
+    private RedisServer(LocalRedis redis) {
+        this.redis = redis;
+    }
+
+    /**
+     * Starts a server at a free port, and waits until it accepts connections.
+     *
+     * @param options options as on the command line of {@code redis-server}, such as {@code --cluster-enabled yes}
+     * @return the running server
+     * @throws IOException when it does not start; the message has the end of its log
+     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     */
+    public static RedisServer start(String... options) throws IOException, InterruptedException {
+        return start(version(), options);
+    }
+
+    /** The same with another program than the {@linkplain #version usual one}. */
+    public static RedisServer start(RedisBinary binary, String... options) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return start(binary, freePort(), options);
+            } catch (BindException takenMeanwhile) {
+                if (attempt == ATTEMPTS) {
+                    throw takenMeanwhile;
+                }
+            }
+        }
+    }
+
+    /**
+     * Starts a server at a chosen port, such as the port of one that was closed.
+     *
+     * @param port the port
+     * @param options as on the command line; {@code --enable-debug-command} is dropped before 7.0, where DEBUG always works
+     * @return the running server
+     * @throws IOException when it does not start; the message has the end of its log
+     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     */
+    public static RedisServer start(int port, String... options) throws IOException, InterruptedException {
+        return start(version(), port == 0 ? freePort() : port, options);
+    }
+
+    private static RedisServer start(RedisBinary binary, int port, String... options)
+            throws IOException, InterruptedException {
+        List<String> known = new ArrayList<>(List.of(options));
+        int debug = known.indexOf("--enable-debug-command");
+        if (debug >= 0 && !binary.isAtLeast(7, 0)) {
+            known.subList(debug, debug + 2).clear();
+        }
+        return new RedisServer(LocalRedis.start(binary, port, known.toArray(String[]::new)));
+    }
+
+    /**
+     * What all servers of this JVM run. A test asks, for example, {@code RedisServer.version().isAtLeast(7, 0)}.
+     *
+     * @return the product, its version and its file
+     */
+    public static RedisBinary version() {
+        try {
+            return RedisBinary.chosen();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
+        }
+    }
+
+    /** A free port whose port of the cluster's bus is free too. */
+    private static int freePort() throws IOException {
+        for (int attempt = 0; attempt < 100; attempt++) {
+            int port = freePort(0);
+            if (port <= 65_535 - BUS && freePort(port + BUS) > 0) {
+                return port;
+            }
+        }
+        throw new IOException("no free port up to " + (65_535 - BUS) + " was found with one free " + BUS + " above it");
+    }
+
+    /** The port if it is free, any free one for 0; or -1. */
+    private static int freePort(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException taken) {
+            return -1;
+        }
+    }
+
+    Path directory() {
+        return redis.directory();
+    }
+
+    /**
+     * The port on the loopback address.
+     *
+     * @return the port
+     */
+    public int port() {
+        return redis.port();
+    }
+
+    /**
+     * A new connection.
+     *
+     * @return the connection, which the caller closes
+     * @throws IOException when the server has ended
+     */
+    public TestClient connect() throws IOException {
+        return new TestClient(port());
+    }
+
+    /**
+     * The server's process.
+     *
+     * @return its handle
+     */
+    public ProcessHandle process() {
+        return redis.process();
+    }
+
+    /** Sends a signal to the process: STOP freezes the server, and CONT lets it go on. */
+    public void signal(String name) throws IOException, InterruptedException {
+        String command = "kill -" + name + " " + process().pid();
+        int exit = new ProcessBuilder("sh", "-c", command).start().waitFor();
+        if (exit != 0) {
+            throw new IOException(command + " ended with " + exit);
+        }
+    }
+
+    /** Kills the server, waits for its end and removes its directory; does nothing the second time. */
+    @Override
+    public void close() {
+        redis.close();
+    }
+}

@@ -1,0 +1,106 @@
+package dev.clockwise.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class LocalRedisTest {
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private Path program(String name, String says) throws IOException {
+        Path file = Files.writeString(folder.resolve(name), "#!/bin/sh\necho '" + says + "'\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void aChosenPortMustBeFree() throws Exception {
+        int port;
+        try (LocalRedis first = LocalRedis.start()) {
+            port = first.port();
+            assertThatIOException().isThrownBy(() -> LocalRedis.start(port)).isInstanceOf(BindException.class);
+        }
+        try (LocalRedis again = LocalRedis.start(port, "--requirepass", "a b");
+                TestClient talk = new TestClient(port)) {
+            assertThat(talk.ask("PING")).startsWith("-NOAUTH");
+            assertThat(Files.getPosixFilePermissions(again.directory()))
+                    .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    @Test
+    void aStoppedServerIsClosedEvenByAnInterruptedThread() throws Exception {
+        LocalRedis redis = LocalRedis.start();
+        try (redis) {
+            assertThat(new ProcessBuilder(
+                                    "sh", "-c", "kill -STOP " + redis.process().pid())
+                            .start()
+                            .waitFor())
+                    .isZero();
+            Thread.currentThread().interrupt();
+        }
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(redis.process().isAlive()).isFalse();
+        assertThat(redis.directory()).doesNotExist();
+    }
+
+    @Test
+    void theFirstProgramThatIsNewEnoughIsChosen() throws Exception {
+        Map<String, String> environment = Map.of("PATH", ":/nowhere:" + folder);
+        program("redis-server", "Redis server v=6.0.16 sha=0");
+        assertThat(RedisBinary.choose(environment).version()).startsWith("6.2.");
+        program("valkey-server", "Valkey server v=8.0.1 sha=0");
+        assertThat(RedisBinary.choose(environment)).hasToString("Valkey 8.0.1");
+        program("redis-server", "Redis server v=10.0.0 sha=0");
+        assertThat(RedisBinary.choose(environment)).hasToString("Redis 10.0.0");
+    }
+
+    @Test
+    void theVariableDecides() throws Exception {
+        Path named = program("redis-server", "Redis server v=7.2.0");
+        Map<String, String> environment = Map.of("CLOCKWISE_REDIS", named.toString());
+        assertThat(RedisBinary.choose(environment).path()).isEqualTo(named);
+        assertThat(RedisBinary.choose(Map.of("CLOCKWISE_REDIS", "bundled", "PATH", folder.toString()))
+                        .version())
+                .startsWith("6.2.");
+        program("redis-server", "Redis server v=5.0.7");
+        assertThatIOException()
+                .isThrownBy(() -> RedisBinary.choose(environment))
+                .withMessageContainingAll("CLOCKWISE_REDIS", "6.2 or newer", "Redis 5.0.7");
+    }
+
+    @Test
+    void aBundledBinaryThatDoesNotRunGivesWayToTheNext() throws Exception {
+        List<String> resources = new ArrayList<>(List.of("dev/clockwise/local/lacks-a-library"));
+        assertThatIOException()
+                .isThrownBy(() -> RedisBinary.unpack(resources))
+                .withMessageContainingAll("libssl", "install redis-server");
+        resources.addAll(RedisBinary.bundledFor(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
+        assertThat(RedisBinary.unpack(resources).version()).startsWith("6.2.");
+    }
+
+    @Test
+    void theArtifactHasEveryBinaryThatIsNamed() throws Exception {
+        for (String platform : List.of("Linux amd64", "Linux aarch64", "Mac OS X x86_64", "Mac OS X aarch64")) {
+            assertThat(RedisBinary.bundledFor(platform))
+                    .allMatch(name -> RedisBinary.class.getResource("/" + name) != null);
+        }
+        assertThatIOException()
+                .isThrownBy(() -> RedisBinary.bundledFor("Windows 11 amd64"))
+                .withMessageContaining("WSL");
+    }
+}
