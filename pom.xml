@@ -4,7 +4,7 @@
 
   <groupId>dev.clockwise</groupId>
   <artifactId>clockwise-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
 
   <name>Clockwise</name>
@@ -20,6 +20,7 @@
 
   <!-- Dependencies only point up this list: local and core know no other module. -->
   <modules>
+    <module>library/bom</module>
     <module>redis/local</module>
     <module>testing/testkit</module>
     <module>library/core</module>
@@ -47,6 +48,8 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</argLine>
     <!-- More of that, which depends on the machine. -->
     <test.pages/>
+    <!-- A test that hangs fails after so long. -->
+    <test.timeout>10m</test.timeout>
     <!-- javac lint categories that only newer JDKs know: see the profile jdk-21. -->
     <lint.newer/>
     <!-- The least share of core's lines that its tests must run. -->
@@ -438,6 +441,10 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
+          <configuration>
+            <!-- Tests run on the class path. The release check tries the module path. -->
+            <useModulePath>false</useModulePath>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -448,6 +455,11 @@
             <!-- etcd ends its errors with HTTP trailers, which trip an assertion in the JDK's client. -->
             <argLine>@{argLine} ${test.pages} -da:jdk.internal.net.http...</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <clockwise.version>${project.version}</clockwise.version>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -480,7 +492,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <doclint>all</doclint>
+            <doclint>all,-missing</doclint>
             <failOnError>true</failOnError>
             <quiet>true</quiet>
             <detectOfflineLinks>false</detectOfflineLinks>
@@ -574,8 +586,9 @@
               <showWarnings>true</showWarnings>
               <failOnWarning>true</failOnWarning>
               <compilerArgs>
-                <!-- processing: picocli's and JUnit's annotations have no processor; serial: nothing here is serialized. -->
-                <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
+                <!-- processing: picocli's and JUnit's annotations have no processor; serial: nothing here is serialized;
+                     exports, missing-explicit-ctor: exported packages also hold members for other Clockwise modules only. -->
+                <arg>-Xlint:all,-processing,-serial,-exports,-missing-explicit-ctor${lint.newer}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -639,8 +652,9 @@
                     <include>docs/**/*.md</include>
                     <include>docs/**/*.yaml</include>
                     <include>config/**</include>
-                    <include>.ci/run</include>
+                    <include>.ci/*</include>
                     <include>clockwise</include>
+                    <include>release</include>
                     <include>verify</include>
                   </includes>
                   <trimTrailingWhitespace/>
@@ -654,6 +668,61 @@
                 <phase>verify</phase>
                 <goals>
                   <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- ./release sets -Ddist. -->
+    <profile>
+      <id>dist</id>
+      <activation>
+        <property>
+          <name>dist</name>
+        </property>
+      </activation>
+      <modules>
+        <module>dist</module>
+      </modules>
+    </profile>
+
+    <!-- Sources and Javadoc of the library jars. Javadoc covers the exported packages. -->
+    <profile>
+      <id>library-jars</id>
+      <activation>
+        <property>
+          <name>dist</name>
+        </property>
+        <file>
+          <exists>${basedir}/src/main/java/module-info.java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
                 </goals>
               </execution>
             </executions>

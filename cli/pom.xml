@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>clockwise-cli</artifactId>
@@ -13,6 +13,7 @@
   <description>The command clockwise.</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- These tests mostly wait for servers, so two run side by side. -->
     <forkCount>2</forkCount>
     <!-- The launcher builds under another name, and then moves the jar over the one that may be running. -->

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,6 +14,7 @@
   <description>Moves keys under traffic, and finds those that lie where their owner is not.</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The simulation runs beside the tests that wait for servers. -->
     <forkCount>2</forkCount>
   </properties>
@@ -104,27 +105,6 @@
                 <bundledSignature>jdk-system-out</bundledSignature>
               </bundledSignatures>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <profile>
-      <id>docs</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>docs</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>javadoc-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

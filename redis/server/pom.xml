@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,6 +14,7 @@
   <description>Listeners in front of the router, and what operators ask of it.</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- These tests mostly wait for servers, so two run side by side. -->
     <forkCount>2</forkCount>
   </properties>
@@ -157,27 +158,6 @@
                 <exclude>dev/clockwise/server/OpenFiles.class</exclude>
               </excludes>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <profile>
-      <id>docs</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>docs</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>javadoc-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

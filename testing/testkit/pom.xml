@@ -5,13 +5,17 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>clockwise-testkit</artifactId>
   <name>Clockwise testkit</name>
   <description>What the tests of every module share: seeded properties, real peers and faults on the way to them.</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
 
   <dependencies>
     <dependency>

@@ -125,7 +125,7 @@ class UpCommandTest {
             assertThat(up.get("/metrics").body())
                     .contains("clockwise_commands_total{cluster=\"redis\",kind=\"overwrite\",node=\"" + owner
                             + "\",outcome=\"answered\"} 1.0")
-                    .contains("version=\"0.1.0\"");
+                    .contains("version=\"1.0.0\"");
             up.process().destroy(); // SIGTERM
             assertThat(up.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(Files.readString(up.log()).lines())
@@ -286,7 +286,7 @@ class UpCommandTest {
                         .write(("-ERR unknown command 'AUTH', with args beginning with: "
                                         + String.join(" ", arguments.subList(1, arguments.size())) + "\r\n")
                                 .getBytes(StandardCharsets.US_ASCII));
-                assertThat(socket.getInputStream().readAllBytes()).isNotNull();
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             } catch (IOException e) {
                 // the other side has gone
             }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  *
  * <p>A movement is exact ({@link #between}), expected by theory ({@link #expected}), or counted over the user's keys
  * ({@link #counting}). {@link #bestMethod} tells which of them is possible, and {@link #of} chooses one of the first two.
- * The package {@link
+ * The package {@code
  * dev.clockwise.movement} computes the flows.
  *
  * <p>Nodes are the same when their ids are. Keys that move between {@linkplain #isUnchanged unchanged} nodes are {@link

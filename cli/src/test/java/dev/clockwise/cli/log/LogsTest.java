@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@SuppressWarnings("try") // the logs are only opened and closed
 class LogsTest {
 
     private static final Logger OURS = LoggerFactory.getLogger("dev.clockwise.test");
@@ -33,7 +34,7 @@ class LogsTest {
     @Test
     void anEventIsALine() {
         try (Logs logs = logs(LogFormat.TEXT)) {
-            assertThat(logs).isNotNull();
+
             OURS.info("{} is back", "node \"a\"");
             OURS.debug("not told");
             THEIRS.info("nor this");
@@ -50,7 +51,7 @@ class LogsTest {
     @Test
     void asJsonItIsAnObject() {
         try (Logs logs = logs(LogFormat.JSON)) {
-            assertThat(logs).isNotNull();
+
             OURS.warn("{} is lost: {}", "node \"a\"", "a\nreason");
             OURS.error("a fault", new IllegalStateException("first", new IllegalArgumentException("the cause")));
         }
@@ -69,7 +70,7 @@ class LogsTest {
     @Test
     void whatIsAlikeIsLimitedAndTheRestCounted() {
         try (Logs logs = logs(LogFormat.TEXT)) {
-            assertThat(logs).isNotNull();
+
             for (int i = 0; i < 25; i++) {
                 OURS.warn("node {} is lost", i);
             }

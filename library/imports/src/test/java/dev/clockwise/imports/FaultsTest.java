@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -76,6 +77,7 @@ class FaultsTest {
     /** Nothing takes time by the square of its length, or a deep stack; else this would take hours, or fail. */
     @ParameterizedTest
     @MethodSource("garbage")
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a hang, as by quadratic time, fails
     void longGarbageIsAnswered(String piece) {
         Source source = Samples.ofText(piece.repeat(GARBAGE / piece.length()));
         for (Format importer : Format.values()) {

@@ -29,7 +29,11 @@ public final class Stores {
         }
         String scheme = name.substring(0, name.indexOf(':'));
         return switch (scheme.toLowerCase(Locale.ROOT)) {
-            case "zk" -> ZooKeeperStore.open(name);
+            case "zk" -> {
+                // The ZooKeeper client is on the class path even when this jar is on the module path.
+                Stores.class.getModule().addReads(Stores.class.getClassLoader().getUnnamedModule());
+                yield ZooKeeperStore.open(name);
+            }
             case "etcd" -> EtcdStore.open(name);
             default ->
                 throw new DocumentException(

@@ -126,7 +126,7 @@ final class LearnedCommands {
             return;
         }
         table = after;
-        LOG.info(
+        LOG.debug(
                 "node {} has {}",
                 node.quotedId(),
                 Wording.plural(

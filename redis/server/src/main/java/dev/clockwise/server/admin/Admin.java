@@ -55,6 +55,9 @@ public final class Admin implements AutoCloseable {
     /** The only path that takes a POST. */
     private static final String RUN = "/page/run";
 
+    /** Probes need no token, so they answer with a status and nothing else. */
+    private static final Map<String, String> PROBES = Map.of("/livez", "/health", "/readyz", "/ready");
+
     private static final Pattern TAKES_GZIP = Pattern.compile("\\bgzip(,|$)");
 
     private final Map<String, Page> pages = new TreeMap<>();
@@ -91,6 +94,13 @@ public final class Admin implements AutoCloseable {
         pages.put("/ready", lane.of(new ReadyPage(served)));
         pages.put(
                 "/metrics", lane.of(query -> Answer.text("text/plain; version=0.0.4; charset=utf-8", metrics.text())));
+        PROBES.forEach((probe, full) -> {
+            Page page = Objects.requireNonNull(pages.get(full));
+            pages.put(probe, query -> {
+                int status = page.answer(Query.parse("")).status();
+                return Answer.json(status, document -> document.flag("ok", status == 200));
+            });
+        });
         pages.put("/explain", lane.of(new ExplainPage(served)));
         pages.put("/topology", lane.of(new TopologyPage(served)));
     }
@@ -184,7 +194,7 @@ public final class Admin implements AutoCloseable {
         Answer file = files.get(path);
         Page page = pages.get(path);
         List<String> methods = page != null && path.equals(RUN) ? List.of("POST") : List.of("GET", "HEAD");
-        Answer refusal = gate.refuse(request, file != null, methods);
+        Answer refusal = gate.refuse(request, file != null || PROBES.containsKey(path), methods);
         if (refusal != null) {
             return refusal;
         }

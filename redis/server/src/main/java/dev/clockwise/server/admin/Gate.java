@@ -23,7 +23,7 @@ final class Gate {
     /**
      * The refusal of a request; null where it is let in.
      *
-     * @param needsNoToken whether it asks for a file of the page
+     * @param needsNoToken whether it asks for a file of the page, or is a probe
      * @param methods those that its path answers
      */
     @Nullable

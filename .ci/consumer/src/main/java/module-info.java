@@ -1,0 +1,6 @@
+module consumer {
+    requires dev.clockwise.core;
+    requires dev.clockwise.imports;
+    requires dev.clockwise.router;
+    requires dev.clockwise.spymemcached;
+}

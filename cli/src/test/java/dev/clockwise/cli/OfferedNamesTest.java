@@ -1,0 +1,140 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.RedisListenerOptions;
+import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Served;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Verbs, flags, JSON fields, routes and metrics that programs rely on. The snapshot may only grow. */
+class OfferedNamesTest {
+
+    private static final Path SNAPSHOT = Path.of("src/test/resources/offered-names.txt");
+
+    private final Set<String> names = new TreeSet<>();
+
+    @Test
+    void mavenAndTheCommandHaveOneVersion() {
+        assertThat(CommandRun.of("--version").lines())
+                .containsExactly("clockwise " + System.getProperty("clockwise.version"));
+    }
+
+    @Test
+    @Tag("long")
+    void noNameIsGoneAndEachNewOneIsRecorded(@TempDir Path folder) throws Exception {
+        addHelp("");
+        for (String command : List.of(
+                "owner -t three-zones.yaml user:42",
+                "explain -t four-caches.yaml user:42",
+                "balance -t weighted.yaml",
+                "plan -t three-zones.yaml --remove store-a1 --ask none",
+                "compare -t three-zones.yaml",
+                "check -t modulo.yaml",
+                "diff sessions.yaml sessions-client.yaml",
+                "dialects")) {
+            addJson(command.replaceAll("[a-z-]+\\.yaml", ExampleFiles.root().resolve("examples") + "/$0"));
+        }
+        try (RedisServer first = RedisServer.start();
+                RedisServer second = RedisServer.start()) {
+            Path file = Files.writeString(
+                    folder.resolve("t.yaml"),
+                    "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + first.port() + "' }]\n");
+            addJson("move -t " + file + " --yes --replace a=redis://127.0.0.1:" + second.port());
+            for (String verb : List.of("audit", "topology show", "topology history")) {
+                addJson(verb + " -t " + file);
+            }
+            addAdmin(file);
+        }
+        Path found = Files.write(Path.of("target", "offered-names.txt"), names);
+        List<String> recorded = Files.readAllLines(SNAPSHOT);
+        assertThat(names).as("an offered name must stay").containsAll(recorded);
+        assertThat(recorded).as("new names: copy %s to %s", found, SNAPSHOT).containsAll(names);
+    }
+
+    private void addHelp(String verb) {
+        String[] sections =
+                CommandRun.of((verb + " --help").strip().split(" ", -1)).text().split("\nCommands:\n", 2);
+        matches("(?m)^ {2,6}(?:-\\w, )?(--[a-z-]+)", sections[0])
+                .forEach(flag -> names.add("flag" + verb + " " + flag));
+        matches("(?m)^ {2}(-\\w)\\b", sections[0]).forEach(flag -> names.add("flag" + verb + " " + flag));
+        if (sections.length == 2) {
+            matches("(?m)^ {2}([a-z]+) ", sections[1].split("\n\n", 2)[0]).forEach(each -> {
+                names.add("verb" + verb + " " + each);
+                addHelp(verb + " " + each);
+            });
+        }
+    }
+
+    private void addJson(String command) {
+        addFields(
+                "json " + command.replaceFirst(" [-/].*", "") + " ",
+                CommandRun.of((command + " --json").split(" ", -1)).json());
+    }
+
+    private void addFields(String path, JsonNode value) {
+        if (value.isArray()) {
+            value.forEach(element -> addFields(path + "[]", element));
+        }
+        value.properties().forEach(field -> {
+            names.add(path + "." + field.getKey());
+            addFields(path + "." + field.getKey(), field.getValue());
+        });
+    }
+
+    private void addAdmin(Path file) throws IOException, InterruptedException {
+        RedisListenerOptions options = new RedisListenerOptions(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                1,
+                FleetOptions.of(NodeOptions.of("names")));
+        try (TopologySource source = TopologySource.open(file);
+                RedisListener listener = RedisListener.start(source, options);
+                Admin admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"));
+                TestClient client = new TestClient(listener.address().getPort())) {
+            client.ask("SET k v");
+            matches(" (/[a-z/]*)", get(admin, "/none")).forEach(route -> names.add("route " + route));
+            matches("(?m)^# TYPE (clockwise_\\w+)", get(admin, "/metrics"))
+                    .forEach(metric -> names.add("metric " + metric));
+            for (String route : List.of("/health", "/ready", "/topology", "/explain?key=k")) {
+                addFields("json " + route + " ", JsonMapper.shared().readTree(get(admin, route)));
+            }
+        }
+    }
+
+    private static String get(Admin admin, String route) throws IOException, InterruptedException {
+        return HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create(admin.url() + route)).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private static Stream<String> matches(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1));
+    }
+}

@@ -1,0 +1,54 @@
+package dev.clockwise.mover.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The one ACL user of the manual is enough for the router, the pre-flight and a move. */
+class DocumentedAclTest extends OnTwoServers {
+
+    @Test
+    void noCommandIsDenied(@TempDir Path folder) throws Exception {
+        String acl = Files.readAllLines(Path.of("../../docs/router.md")).stream()
+                .filter(line -> line.startsWith("ACL SETUSER"))
+                .findFirst()
+                .orElseThrow();
+        for (TestClient server : List.of(first, second)) {
+            assertThat(server.ask(acl)).isEqualTo(OK);
+            server.send("CONFIG", "SET", "save", "3600 1");
+            server.read();
+        }
+        Node a = Node.of("a").withAddress("redis://clockwise:PASSWORD@127.0.0.1:" + firstPort);
+        Topology after = Topology.of(a.withAddress("redis://clockwise:PASSWORD@127.0.0.1:" + secondPort));
+        fleet = closedLater(TestFleet.ofNodes(folder, List.of(a)));
+        TestClient blocked = client();
+        send(blocked, "XREAD BLOCK 0 STREAMS s $");
+        client().ask("PSUBSCRIBE *");
+        client().ask("SCRIPT LOAD return(1)");
+        client().ask("HSET h f v");
+        awaitBlocked(first, 1);
+
+        try (TopologySource source = TopologySource.open(fleet.file());
+                Mover mover = Mover.open(source, MoveOptions.of("move").withPatience(Duration.ofSeconds(10)))) {
+            assertThat(Preflight.of(source, source.current(), after, false, options -> options)
+                            .findings())
+                    .noneMatch(finding -> finding.text().matches(".*(forbids|refuses).*"));
+            assertThat(mover.move(fleet.topology(), after).problem()).isNull();
+        }
+        client().ask("XADD s 1-1 f v");
+        assertThat(reply(blocked)).contains("1-1");
+        assertThat(first.ask("ACL LOG") + second.ask("ACL LOG")).isEqualTo("*0\r\n*0\r\n");
+    }
+}

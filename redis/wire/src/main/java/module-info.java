@@ -1,0 +1,12 @@
+/** The Redis protocol. Of this module, only {@code Value} is offered to programs. */
+@SuppressWarnings({"module"}) // later modules are not built yet
+module dev.clockwise.wire {
+    requires transitive io.netty.buffer;
+    requires io.netty.common;
+    requires static transitive org.jspecify;
+
+    exports dev.clockwise.wire;
+    exports dev.clockwise.wire.resp;
+    exports dev.clockwise.wire.command to
+            dev.clockwise.router;
+}
