@@ -217,7 +217,7 @@ class MoveCommandTest {
         }
         second.close();
         assertThat(run(1, "move --cancel --force").err())
-                .contains("the remaining originals are kept", "docs/moving.md")
+                .contains("the remaining originals are kept", "docs/failures.md")
                 .doesNotContain("to delete them");
         assertThat(ask(first, "GET k1")).contains("v");
     }

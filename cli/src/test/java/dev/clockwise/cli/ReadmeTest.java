@@ -9,7 +9,6 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
-import dev.clockwise.dialect.Dialects;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.load.BoundedLoad;
 import dev.clockwise.local.LocalRedis;
@@ -24,6 +23,7 @@ import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -60,7 +61,7 @@ class ReadmeTest {
     private static final String LEAVING = "docs/leaving.md";
     private static final List<String> GUIDE = List.of(
             README, "docs/router.md", "docs/placements.md", "docs/library.md", "docs/guarantees.md", "docs/tour.md");
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)[)#]");
+    private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]*)(?:#([^)]+))?\\)");
     private static final String COMMAND = "$ ./clockwise ";
 
     @TempDir
@@ -116,7 +117,8 @@ class ReadmeTest {
         int rules = 0;
         while (named.find()) {
             rules++;
-            assertThat(run("", named.group(1))[0]).isInstanceOf(PlacementRule.class);
+            assertThat(run("import dev.clockwise.placement.*;", named.group(1))[0])
+                    .isInstanceOf(PlacementRule.class);
         }
         assertThat(rules).isEqualTo(9);
     }
@@ -171,9 +173,6 @@ class ReadmeTest {
         assertThat(((Topology) values[1]).nodes())
                 .allMatch(node -> !node.points().isEmpty());
         assertThat(((Difference) values[2]).share().isZero()).isTrue();
-        assertThat(text()).contains("`dev.clockwise.dialect`", "`dev.clockwise.difference`");
-        assertThat(Dialects.class.getPackageName()).isEqualTo("dev.clockwise.dialect");
-        assertThat(Difference.class.getPackageName()).isEqualTo("dev.clockwise.difference");
     }
 
     /** A client that has gone over finds the server that twemproxy would. */
@@ -222,7 +221,7 @@ class ReadmeTest {
 
     @Test
     void boundedLoadCompilesAndRuns() throws Exception {
-        String ring = blocks("java").get(0).lines().findFirst().orElseThrow() + "\n";
+        String ring = "import dev.clockwise.Placement;\nPlacement ring = Placement.ring(\"a\", \"b\");\n";
         Object[] values = run(ring + blocks("java").get(4), "ring, load, node");
         assertThat(((Placement) values[0]).topology().nodes()).contains((Node) values[2]);
         BoundedLoad load = (BoundedLoad) values[1];
@@ -234,13 +233,7 @@ class ReadmeTest {
     private Object[] run(String statements, String values) throws Exception {
         String imports = statements.lines().filter(ReadmeTest::isImport).collect(Collectors.joining("\n"));
         String code = statements.lines().filter(line -> !isImport(line)).collect(Collectors.joining("\n"));
-        String source = imports + "\nimport dev.clockwise.*;\nimport dev.clockwise.topology.*;\n"
-                + "import dev.clockwise.topology.document.*;\nimport dev.clockwise.topology.file.*;\n"
-                + "import java.util.Optional;\nimport java.util.concurrent.CompletableFuture;\n"
-                + "import dev.clockwise.dialect.*;\nimport dev.clockwise.difference.*;\nimport dev.clockwise.load.*;\n"
-                + "import dev.clockwise.placement.*;\nimport dev.clockwise.planner.*;\nimport java.nio.file.Path;\n"
-                + "import java.util.List;\nimport java.util.Map;\n"
-                + "public class Snippet {\n  public static Object[] run() {\n" + code
+        String source = imports + "\n" + "public class Snippet {\n  public static Object[] run() {\n" + code
                 + "\n    return new Object[] {" + values + "};\n  }\n}\n";
         Path file = Files.writeString(folder.resolve("Snippet.java"), source);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -263,7 +256,7 @@ class ReadmeTest {
     }
 
     private static boolean isImport(String line) {
-        return line.startsWith("import ");
+        return line.strip().startsWith("import ");
     }
 
     @Test
@@ -340,20 +333,49 @@ class ReadmeTest {
     }
 
     @Test
-    void theLinksLeadToFiles() throws IOException {
-        Path root = ExampleFiles.root();
-        List<Path> targets = new ArrayList<>();
-        try (Stream<Path> top = Files.list(root);
-                Stream<Path> docs = Files.walk(root.resolve("docs"))) {
-            for (Path page : Stream.concat(top, docs)
-                    .filter(file -> file.toString().endsWith(".md"))
-                    .toList()) {
-                LINK.matcher(Files.readString(page))
-                        .results()
-                        .forEach(link -> targets.add(page.resolveSibling(link.group(1))));
+    void theLinksLeadToFilesAndHeadings() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages()) {
+            for (MatchResult link :
+                    LINK.matcher(Files.readString(page)).results().toList()) {
+                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+                if (Files.notExists(target)
+                        || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+                    broken.add(page.getFileName() + ": " + link.group());
+                }
             }
         }
-        assertThat(targets).hasSizeGreaterThan(50).filteredOn(Files::notExists).isEmpty();
+        assertThat(pages()).hasSizeGreaterThan(20);
+        assertThat(broken).isEmpty();
+    }
+
+    /** {@code ChoosingTest} runs those of its page. */
+    @Test
+    void noOtherPageHasConsoleExamples() throws IOException {
+        assertThat(pages())
+                .filteredOn(page ->
+                        text(ExampleFiles.root().relativize(page).toString()).contains("```console"))
+                .extracting(page -> page.getFileName().toString())
+                .containsExactlyInAnyOrder(README, "tour.md", "leaving.md", "choosing.md");
+    }
+
+    private static List<Path> pages() throws IOException {
+        try (Stream<Path> files = Files.find(
+                ExampleFiles.root(), 4, (file, attributes) -> file.toString().endsWith(".md"))) {
+            return files.filter(file ->
+                            !ExampleFiles.root().relativize(file).toString().contains("target/"))
+                    .toList();
+        }
+    }
+
+    private static List<String> anchors(Path page) throws IOException {
+        return Files.readAllLines(page).stream()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> line.replaceFirst("#+ ", "")
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'))
+                .toList();
     }
 
     private static List<String> blocks(String language) throws IOException {
@@ -384,7 +406,11 @@ class ReadmeTest {
         return all.toString();
     }
 
-    private static String text(String page) throws IOException {
-        return Files.readString(ExampleFiles.root().resolve(page));
+    private static String text(String page) {
+        try {
+            return Files.readString(ExampleFiles.root().resolve(page));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

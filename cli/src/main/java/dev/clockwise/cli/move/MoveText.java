@@ -147,7 +147,7 @@ final class MoveText {
     void problem(Outcome outcome, TopologyName origin) {
         if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
-            terminal.warn("Delete nothing yet. Follow \"A new server has lost its keys\" in docs/moving.md.");
+            terminal.warn("Delete nothing yet. Follow \"A new server has lost its keys\" in docs/failures.md.");
         } else if (outcome.problem() != null) {
             String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
             switch (outcome.end()) {

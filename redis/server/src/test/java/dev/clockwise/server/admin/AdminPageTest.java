@@ -145,7 +145,7 @@ class AdminPageTest {
 
     @Test
     void everyFieldIsDescribed() throws Exception {
-        String document = Files.readString(Path.of("..", "..", "docs", "admin.md"));
+        String document = Files.readString(Path.of("README.md"));
         for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/load")) {
             assertThat(document).contains(path);
             assertThat(fleet.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));

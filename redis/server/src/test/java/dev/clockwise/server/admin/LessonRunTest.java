@@ -122,7 +122,7 @@ class LessonRunTest {
                 .map(key ->
                         json(send("GET", "/page/walk?key=" + key)).get("owner").asString())
                 .containsOnly("D");
-        String document = Files.readString(Path.of("..", "..", "docs", "admin.md"));
+        String document = Files.readString(Path.of("README.md"));
         assertThat(Stream.of(miss, full).flatMap(run -> run.propertyNames().stream()))
                 .allMatch(name -> document.contains("`" + name + "`"));
     }
