@@ -2,7 +2,7 @@ package dev.clockwise.bench;
 
 import java.util.SplittableRandom;
 
-/** Hashes to look up, ready beforehand or each made from the owner before. Not safe for several threads. */
+/** Hashes to look up, ready beforehand or each made from the owner before. Not thread-safe. */
 final class HashSequence {
 
     /** How many are ready. */
@@ -19,7 +19,7 @@ final class HashSequence {
         return ready;
     }
 
-    /** A hash that is not known before the owner that was last {@linkplain #turn told of}. */
+    /** A hash that is not known before the owner that was last {@linkplain #turn notified of}. */
     long inTurn() {
         return state ^ (state >>> 32);
     }

@@ -20,7 +20,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** The best iteration of each benchmark that was run: its time and what it allocated. Not safe for several threads. */
+/** The best iteration of each benchmark that was run: its time and what it allocated. Not thread-safe. */
 final class Measures {
 
     private static final String ALLOCATED = "gc.alloc.rate.norm";

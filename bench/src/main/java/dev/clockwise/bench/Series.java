@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Figures of one kind, of which the mean, a percentile and the worst are shown. Not safe for several threads. */
+/** Figures of one kind, of which the mean, a percentile and the worst are shown. Not thread-safe. */
 final class Series {
 
     private final List<Double> values = new ArrayList<>();

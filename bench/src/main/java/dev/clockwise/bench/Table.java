@@ -3,7 +3,7 @@ package dev.clockwise.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A table in Markdown, its columns aligned for those who read it as text. Not safe for several threads. */
+/** A table in Markdown, its columns aligned for those who read it as text. Not thread-safe. */
 final class Table {
 
     private final List<List<String>> rows = new ArrayList<>();

@@ -167,7 +167,7 @@ public final class Clockwise implements Runnable {
         return text;
     }
 
-    /** Tells a fault in one line. What is not the user's doing is a defect of ours, and shows where. */
+    /** Reports a fault in one line. What is not the user's doing is a defect of ours, and shows where. */
     private static int fault(Terminal terminal, CommandLine command, RuntimeException thrown, String[] arguments) {
         if (thrown instanceof Output.ReaderGone) {
             return Exit.FINE;

@@ -165,7 +165,7 @@ class AuditCommandTest {
         assertThat(run("audit", "--remove --yes").err()).contains("no router is connected", "--trust-file");
         try (TestClient silent = servers.get(0).connect()) {
             silent.ask("CLIENT SETNAME " + NodeOptions.of("library").name());
-            assertThat(run("audit", "--remove --yes").err()).contains("does not tell what it serves");
+            assertThat(run("audit", "--remove --yes").err()).contains("does not report what it serves");
             assertThat(run("audit", "--remove --yes --trust-file").text()).contains("Removed 3,200 keys.");
         }
     }

@@ -47,7 +47,7 @@ class BalanceCommandTest {
         assertThat(json.get("minOverMean").asDouble()).isCloseTo(Math.min(a, b), within(1e-12));
     }
 
-    /** A pipe cannot tell how much of it is at hand. */
+    /** A pipe cannot report how much of it is at hand. */
     @Test
     void keysOfANamedPipeAreCounted() throws Exception {
         Path pipe = folder.resolve("pipe");

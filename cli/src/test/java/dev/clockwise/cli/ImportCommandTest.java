@@ -139,7 +139,7 @@ class ImportCommandTest {
         }
     }
 
-    /** An upstream without a name is nginx's all the same, and what is missing is told. */
+    /** An upstream without a name is nginx's all the same, and what is missing is reported. */
     @Test
     void anUpstreamWithoutANameIsToldToLackOne() throws IOException {
         for (String head : List.of("upstream { hash $key consistent;", "upstream{ hash $key consistent;")) {

@@ -202,7 +202,7 @@ class MoveUnderTrafficTest {
                 "N");
     }
 
-    /** Gives the example's first pool, with these servers. */
+    /** Returns the example's first pool, with these servers. */
     private Path writeByTwemproxy(List<String> keys, List<RedisServer> servers) throws Exception {
         int port = FreePorts.take(1).get(0);
         String text = Files.readString(Path.of(ExampleFiles.path("twemproxy.yml")))

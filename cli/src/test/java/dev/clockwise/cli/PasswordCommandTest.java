@@ -61,7 +61,7 @@ class PasswordCommandTest {
         assertThat(run.err()).contains("must be in UTF-8");
     }
 
-    /** Without the launcher, which tells what is a terminal. */
+    /** Without the launcher, which reports what is a terminal. */
     @Test
     @Timeout(60)
     @EnabledOnOs(OS.LINUX)

@@ -224,7 +224,7 @@ class PlanCommandTest {
                 .doesNotContain("does not promise");
     }
 
-    /** The map of two documents, which a hand may have made: what moves is told, and that points did it. */
+    /** The map of two documents, which a hand may have made: what moves is reported, and that points did it. */
     @Test
     void pointsOfTwoDocumentsThatDifferAreWarnedOf() throws IOException {
         Path before = Files.writeString(folder.resolve("before.yaml"), THREE_SLOTS);

@@ -47,7 +47,7 @@ class TopologyOptionsTest {
     void refusals() {
         assertThat(refusalOf("rings"))
                 .isEqualTo(
-                        "--placement must be a type or a dialect (was \"rings\"): write ring; docs/choosing.md tells the"
+                        "--placement must be a type or a dialect (was \"rings\"): write ring; docs/choosing.md explains the"
                                 + " types, clockwise dialects the dialects");
         assertThat(refusalOf("nginx")).contains("(was \"nginx\"): write nginx-consistent or nginx-hash; docs/");
         assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose one; docs/");
@@ -122,7 +122,7 @@ class TopologyOptionsTest {
                                 + " cache1.example.com/10.0.0.1:11211; nothing was built\n");
     }
 
-    /** A configuration of another system is told from a document. */
+    /** A configuration of another system is reported from a document. */
     @ParameterizedTest
     @ValueSource(strings = {"owner", "adopt"})
     void aConfigurationIsImportedFirst(String verb) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log of a real {@code up} in front of real servers: what it tells, and that it stops nobody. */
+/** The log of a real {@code up} in front of real servers: what it reports, and that it stops nobody. */
 @Tag("long")
 @Timeout(180)
 class UpLogTest {

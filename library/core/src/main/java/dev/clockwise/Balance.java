@@ -12,7 +12,7 @@ import java.util.Map;
  * How the shares of the nodes compare with what their weights ask for.
  *
  * <p>{@link Method#EXACT} over the key hash's range, {@link Method#EXPECTED} where a placement has no cells, or {@link
- * Method#COUNTED} over the user's keys. Immutable and safe for any thread.
+ * Method#COUNTED} over the user's keys. Immutable and thread-safe.
  */
 public final class Balance {
 

@@ -7,7 +7,7 @@ import java.util.function.Function;
  * What a change does to preference lists: which copies are created, kept and dropped, exactly.
  *
  * <p>Shares are of the keys: a node whose created share is 1/4 receives a copy of a quarter of all keys; a sum over
- * nodes may exceed 1. Immutable and safe for any thread.
+ * nodes may exceed 1. Immutable and thread-safe.
  *
  * @param copies how many copies a key has
  * @param nodes every node that holds copies before or after, in the order of ids

@@ -9,9 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * 128 bits that tell two contents apart, the same on every machine: the first half of the SHA-256 of their fields.
+ * 128 bits that distinguish two contents, the same on every machine: the first half of the SHA-256 of their fields.
  *
- * <p>The encoding is specified in {@code docs/formats/fingerprint-v1.md}. Immutable and safe for any thread.
+ * <p>The encoding is specified in {@code docs/formats/fingerprint-v1.md}. Immutable and thread-safe.
  *
  * @param hex 32 lower-case hexadecimal digits
  */
@@ -30,7 +30,7 @@ public record Fingerprint(String hex) {
     /**
      * Takes the fields of a content one by one and gives their fingerprint. Each field is written as its length in
      * decimal, a colon, its UTF-8 bytes and a comma, and an absent field as {@code -,}, so that no two lists of fields
-     * give the same bytes. Not safe for several threads.
+     * give the same bytes. Not thread-safe.
      */
     static final class Fields {
         private final MessageDigest digest;

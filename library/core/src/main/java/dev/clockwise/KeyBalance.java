@@ -5,8 +5,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * Counts keys by owner: O(1) a key beside its lookup, and some 100 bytes a node that owns one. Not safe for several
- * threads; each may have a counter of its own, for {@link #addAll} at the end.
+ * Counts keys by owner: O(1) a key beside its lookup, and some 100 bytes a node that owns one. Not thread-safe; each may have a counter of its own, for {@link #addAll} at the end.
  */
 public final class KeyBalance {
 

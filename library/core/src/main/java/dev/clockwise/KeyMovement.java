@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Counts keys by owner before and after a change: O(1) a key beside its lookups, and some 200 bytes for each pair of
- * nodes between which keys move. Not safe for several threads; each may have a counter of its own, for {@link #addAll}
+ * nodes between which keys move. Not thread-safe; each may have a counter of its own, for {@link #addAll}
  * at the end.
  */
 public final class KeyMovement {
@@ -57,12 +57,12 @@ public final class KeyMovement {
         return rows.computeIfAbsent(from.id(), id -> new Row(from));
     }
 
-    /** Counts the key that is a range of bytes, and tells whether it moves. */
+    /** Counts the key that is a range of bytes, and returns whether it moves. */
     public boolean add(byte[] bytes, int offset, int length) {
         return add(before.owner(bytes, offset, length), after.owner(bytes, offset, length));
     }
 
-    /** Counts a key whose owners before and after are known, and tells whether it moves. */
+    /** Counts a key whose owners before and after are known, and returns whether it moves. */
     public boolean add(Node from, Node to) {
         Row known = byNode.get(from);
         Row row = known == null ? row(from) : known;
@@ -88,7 +88,7 @@ public final class KeyMovement {
         keys += other.keys;
     }
 
-    /** Counts a key, and tells whether it moves. */
+    /** Counts a key, and returns whether it moves. */
     public boolean add(byte[] key) {
         return add(key, 0, key.length);
     }

@@ -18,12 +18,12 @@ import java.util.TreeMap;
  * What a change of the topology moves: which keys get another owner, from which node to which.
  *
  * <p>A movement is exact ({@link #between}), expected by theory ({@link #expected}), or counted over the user's keys
- * ({@link #counting}). {@link #bestMethod} tells which of them is possible, and {@link #of} chooses one of the first two.
+ * ({@link #counting}). {@link #bestMethod} reports which of them is possible, and {@link #of} chooses one of the first two.
  * The package {@code
  * dev.clockwise.movement} computes the flows.
  *
  * <p>Nodes are the same when their ids are. Keys that move between {@linkplain #isUnchanged unchanged} nodes are {@link
- * #needless()}. Immutable and safe for any thread.
+ * #needless()}. Immutable and thread-safe.
  *
  * <pre>{@code
  * Movement move = Movement.between(ring, ring.plus(Node.of("cache-4"))); // exact: all of it to cache-4
@@ -91,7 +91,7 @@ public final class Movement {
     }
 
     /**
-     * The exact movement if it is possible, else the expected one. {@link #method} tells which it is.
+     * The exact movement if it is possible, else the expected one. {@link #method} reports which it is.
      *
      * @throws IllegalArgumentException if keys must be {@linkplain #counting counted}
      */

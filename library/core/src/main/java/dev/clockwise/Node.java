@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named place for keys. Its id is an opaque string and its only identity; address, zone, weight and points are
+ * A named place for keys. Its id is an opaque string and its only identity; address, zone, weight and points (virtual nodes) are
  * attributes.
  *
  * <p>Changing an attribute makes another node with the same id: {@code Node.of("cache-1").withWeight("2.5")}. Two nodes
  * are equal when the id and every attribute are. So <b>key your maps by {@link #id()}</b>: a {@code Map<Node, …>} does not
- * find a node after its weight, zone or address has changed. Immutable and safe for any thread.
+ * find a node after its weight, zone or address has changed. Immutable and thread-safe.
  */
 public final class Node {
 

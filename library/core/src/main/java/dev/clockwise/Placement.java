@@ -14,12 +14,12 @@ import java.util.Collection;
  *
  * <p>Total: any key of any bytes has an answer, which is {@link Node#NONE} (or an empty list) where no node has a
  * positive weight; no lookup of a key throws. A text key is its UTF-8 bytes. Immutable, so that a lookup sees one whole
- * topology; safe for any thread without locks. {@code owner} allocates nothing where the key hash does not ({@link
+ * topology; thread-safe without locks. {@code owner} allocates nothing where the key hash does not ({@link
  * PositionHash}).
  *
  * <p>A node that joins takes keys from others and gives none, and one that leaves gives its keys and takes none; but
  * {@code maglev} and slots with a capacity also move a few keys between the others, and {@code modulo} most. {@link
- * Movement#needless} tells how many.
+ * Movement#needless} reports how many.
  *
  * <pre>{@code
  * Placement ring = Placement.ring("cache-1", "cache-2", "cache-3");
@@ -158,8 +158,7 @@ public interface Placement {
     }
 
     /**
-     * Writes the preference list of the key that is a range of bytes, of as many copies as the array has room for, and
-     * tells how many nodes that are; what the array holds behind them stays. Allocates nothing in placements by rings,
+     * Writes the preference list of the key that is a range of bytes, of as many copies as the array has room for, and returns how many nodes that are; what the array holds behind them stays. Allocates nothing in placements by rings,
      * maglev and modulo where {@code owner} does not, nor in those {@linkplain #withLists with lists} of that many
      * copies.
      */
@@ -193,7 +192,7 @@ public interface Placement {
      * Node[])} into an array of that length then reads it and walks nowhere. Other lists are worked out as before.
      *
      * <p>O(cells) lists to build; beside this placement 2 bytes a copy and cell, 4 over more than 65,535 nodes, as {@link
-     * #footprint()} then tells. {@link #changedTo} keeps lists too.
+     * #footprint()} then reports. {@link #changedTo} keeps lists too.
      *
      * @throws UnsupportedOperationException if the placement has no cells ({@link dev.clockwise.placement.ExpectedOwnership})
      * @throws IllegalArgumentException if {@code copies} is below 1

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * How keys are placed on the nodes of a topology: the kind of placement with its options, as data.
  *
- * <p>Implementations are immutable, equal when all their options are, and safe for any thread.
+ * <p>Implementations are immutable, equal when all their options are, and thread-safe.
  */
 public interface PlacementRule {
 

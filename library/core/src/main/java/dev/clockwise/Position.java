@@ -6,7 +6,7 @@ import java.math.BigInteger;
  * A place in a rule's space of hash values: an unsigned integer below 2^128.
  *
  * <p>Native placements use the lower 64 bits only. Cassandra and rings on a whole MD5 digest need the others.
- * Immutable and safe for any thread. Ordered as unsigned integers.
+ * Immutable and thread-safe. Ordered as unsigned integers.
  *
  * @param high the upper 64 bits, unsigned
  * @param low the lower 64 bits, unsigned

@@ -10,7 +10,7 @@ import java.util.Set;
  * The first R distinct nodes for a key, owner first, zones spread.
  *
  * <p>A node without a zone is a failure domain of its own. Where there are fewer nodes than copies asked for, or fewer
- * zones, the list is {@linkplain #isDegraded() degraded}: flagged, not refused. Immutable and safe for any thread.
+ * zones, the list is {@linkplain #isDegraded() degraded}: flagged, not refused. Immutable and thread-safe.
  */
 public final class PreferenceList extends AbstractList<Node> implements RandomAccess {
 
@@ -27,7 +27,7 @@ public final class PreferenceList extends AbstractList<Node> implements RandomAc
         return new PreferenceList(nodes.clone(), requested);
     }
 
-    /** Writes the nodes into an array that has room for them, and tells how many they are. */
+    /** Writes the nodes into an array that has room for them, and returns how many they are. */
     public int copyInto(Node[] into) {
         System.arraycopy(nodes, 0, into, 0, nodes.length);
         return nodes.length;

@@ -9,7 +9,7 @@ import java.math.RoundingMode;
  * An exact, non-negative fraction: of the space that a node owns, or of the keys that move.
  *
  * <p>The numerator is kept as counted (positions, or keys) and is not reduced; equality and order are by value, so 1/2
- * equals 2/4. A share may exceed 1 where it counts copies. Immutable and safe for any thread.
+ * equals 2/4. A share may exceed 1 where it counts copies. Immutable and thread-safe.
  */
 public final class Share implements Comparable<Share> {
 

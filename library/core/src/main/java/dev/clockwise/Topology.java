@@ -12,7 +12,7 @@ import java.util.Optional;
  * An immutable set of nodes plus the rule that places keys on them, with an epoch that grows by one per change.
  *
  * <p>Nodes are kept in the order of their ids ({@link Node#ID_ORDER}), whatever order they were given in: order never
- * decides anything. Safe for any thread. A change costs O(nodes) and builds no placement; see {@link Placement#of}.
+ * decides anything. Thread-safe. A change costs O(nodes) and builds no placement; see {@link Placement#of}.
  */
 public final class Topology {
 
@@ -180,7 +180,7 @@ public final class Topology {
     }
 
     /**
-     * Tells apart any two topologies that may place a key's copies differently: it covers the rule, the number of
+     * Distinguishes any two topologies that may place a key's copies differently: it covers the rule, the number of
      * copies, and of each active node the id, weight, zone and given points. What routers must agree on. O(nodes).
      */
     public Fingerprint placementFingerprint() {
@@ -194,7 +194,7 @@ public final class Topology {
     }
 
     /**
-     * Tells apart any two topologies that differ in anything but the epoch: it covers addresses and drained nodes too.
+     * Distinguishes any two topologies that differ in anything but the epoch: it covers addresses and drained nodes too.
      * O(nodes).
      */
     public Fingerprint documentFingerprint() {

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A key is its bytes: through whatever door it comes, it has the same owner and the same list. */
+/** A key is its bytes: through whatever entry point it comes, it has the same owner and the same list. */
 class KeyDoorsTest {
 
     private static final int KEYS = 300;

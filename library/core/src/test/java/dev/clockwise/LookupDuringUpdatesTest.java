@@ -29,7 +29,7 @@ class LookupDuringUpdatesTest {
     private static final int MOST_NODES = 40;
     private static final int KEPT = 3_000;
 
-    /** What a thread was told: by the snapshot of an epoch, of a key. */
+    /** What a thread was reported: by the snapshot of an epoch, of a key. */
     private record Answer(long epoch, String key, List<Node> owners) {}
 
     private volatile Placement published = Placement.ring(Node.of("warm"));

@@ -309,7 +309,7 @@ class MovementTest {
         }
     }
 
-    /** Attributes tell one rule what it must know: what another does not ask for is no change of a node. */
+    /** Attributes report one rule what it must know: what another does not ask for is no change of a node. */
     @Test
     void attributesAreComparedUnderOneRuleOnly() {
         Node first = Node.of("a").withAttribute("order", "0");

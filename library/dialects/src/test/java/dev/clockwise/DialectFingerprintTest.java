@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** What a dialect adds to a fingerprint. */
 class DialectFingerprintTest {
 
-    /** As docs/formats/fingerprint-v1.md tells them, field by field. */
+    /** As docs/formats/fingerprint-v1.md reports them, field by field. */
     @Test
     void attributesAndParametersAreFields() {
         Topology topology = Topology.of(

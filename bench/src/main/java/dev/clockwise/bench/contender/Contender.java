@@ -4,10 +4,10 @@ import java.util.OptionalDouble;
 import org.openjdk.jol.info.GraphStats;
 
 /**
- * Something that tells which node owns a key, over equal nodes that are numbered from 0. An owner is the object that
+ * Something that reports which node owns a key, over equal nodes that are numbered from 0. An owner is the object that
  * stands for the node, whatever its type; it stays the same through changes of the nodes.
  *
- * <p>Not safe for several threads.
+ * <p>Not thread-safe.
  */
 public interface Contender {
 
@@ -54,7 +54,7 @@ public interface Contender {
         return 0;
     }
 
-    /** The greatest share over the mean share, where it can be told exactly. */
+    /** The greatest share over the mean share, where it can be reported exactly. */
     default OptionalDouble exactMaxOverMean() {
         return OptionalDouble.empty();
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** {@code clockwise up} in a process of its own, in front of servers at some ports. Not safe for several threads. */
+/** {@code clockwise up} in a process of its own, in front of servers at some ports. Not thread-safe. */
 final class RouterProcess implements AutoCloseable {
 
     private static final String SERVING = "serving Redis clients on 127.0.0.1:";

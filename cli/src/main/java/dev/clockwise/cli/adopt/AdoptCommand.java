@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  clockwise adopt examples/sessions.yaml --out adopted.yaml",
             "  clockwise plan -t adopted.yaml --add session-4 --save next.yaml",
             "",
-            "docs/leaving.md tells the whole way out of a system."
+            "docs/leaving.md explains each step out of a system."
         })
 public final class AdoptCommand implements Callable<Integer> {
 

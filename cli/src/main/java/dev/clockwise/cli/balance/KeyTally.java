@@ -6,7 +6,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.KeyBatch;
 import dev.clockwise.cli.keys.KeyLines;
 
-/** Counts keys by owner. Not safe for several threads. */
+/** Counts keys by owner. Not thread-safe. */
 final class KeyTally implements KeyLines.Counter<KeyTally> {
 
     private final Placement placement;

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         description = {
             "Prints what is likely to hurt in production.",
             "Each finding has a figure, a limit and a remedy. docs/checklist.md lists them.",
-            "With --keys it tells skew of the ring from skew of the keys, with --load it proposes weights. Nothing is"
+            "With --keys it separates skew of the ring from skew of the keys, with --load it proposes weights. Nothing is"
                     + " changed."
         },
         footerHeading = "%nExamples:%n",

@@ -87,7 +87,7 @@ record CheckInput(
         return sizes.isEmpty() ? node.weight() : sizes.getOrDefault(node.id(), BigDecimal.ONE);
     }
 
-    /** Gives the part of all load that a node should take, by its {@link #size}. */
+    /** Returns the part of all load that a node should take, by its {@link #size}. */
     Function<Node, Share> targets() {
         Share all = share(active().stream().map(each -> size(each.node())).reduce(BigDecimal.ZERO, BigDecimal::add));
         return node -> share(size(node)).over(all);

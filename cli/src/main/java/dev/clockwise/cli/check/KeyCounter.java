@@ -20,7 +20,7 @@ import org.apache.datasketches.frequencies.ItemsSketch;
  *
  * <p>Heavy keys and prefixes are found by the frequent-items sketch of Apache DataSketches (Anderson et al., IMC 2017,
  * DOI 10.1145/3131365.3131407), whose counts have a bound of error; distinct keys are estimated by UltraLogLog of
- * hash4j (Ertl, VLDB 2024, DOI 10.14778/3654621.3654632). Not safe for several threads.
+ * hash4j (Ertl, VLDB 2024, DOI 10.14778/3654621.3654632). Not thread-safe.
  */
 final class KeyCounter {
 
@@ -89,7 +89,7 @@ final class KeyCounter {
         return accesses;
     }
 
-    /** What the accesses counted so far tell. */
+    /** What the accesses counted so far report. */
     KeyReport report(Balance ring) {
         Map<String, Share> shares = new HashMap<>();
         counts.forEach((id, count) -> shares.put(id, Share.of(count[0], accesses)));

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What accesses of keys tell of a placement.
+ * What accesses of keys report a placement.
  *
  * @param accesses how many there were
  * @param distinct about how many different keys

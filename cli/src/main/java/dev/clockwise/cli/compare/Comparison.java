@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** All candidates on one topology. Count the keys first, then {@link #measure}. Not safe for several threads. */
+/** All candidates on one topology. Count the keys first, then {@link #measure}. Not thread-safe. */
 final class Comparison {
 
-    /** Runs each step of the work, and may tell a person of it. */
+    /** Runs each step of the work, and may inform a person of it. */
     interface Steps {
         void run(String what, Runnable step);
     }

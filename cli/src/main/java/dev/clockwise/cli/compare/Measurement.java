@@ -14,7 +14,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Works out the figures of one placement. Not safe for several threads. */
+/** Works out the figures of one placement. Not thread-safe. */
 final class Measurement {
 
     private final Candidate candidate;

@@ -27,7 +27,7 @@ final class DialectsText {
         }
     }
 
-    /** One of them, with all that it must be told. */
+    /** One of them, with all that it must be reported. */
     static void show(Dialect dialect, Terminal terminal) {
         head(dialect, terminal);
         terminal.line();

@@ -17,7 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * A file that appears whole or not at all. It is written as a draft beside its place, and moved there at the end. A file
- * that is replaced keeps its rights. Not safe for several threads.
+ * that is replaced keeps its rights. Not thread-safe.
  */
 public final class FileTarget implements AutoCloseable {
 

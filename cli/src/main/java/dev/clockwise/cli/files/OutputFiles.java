@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The files that a command writes: all of them, or none where anything is wrong. Not safe for several threads. */
+/** The files that a command writes: all of them, or none where anything is wrong. Not thread-safe. */
 public final class OutputFiles implements AutoCloseable {
 
     private final Map<String, FileTarget> targets = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ public final class OutputFiles implements AutoCloseable {
                     && (a.toAbsolutePath().normalize().equals(b.toAbsolutePath().normalize())
                             || (Files.exists(a) && Files.exists(b) && Files.isSameFile(a, b)));
         } catch (IOException e) {
-            return false; // opening it will tell
+            return false; // opening it will report
         }
     }
 

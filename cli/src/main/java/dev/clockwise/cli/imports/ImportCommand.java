@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "Reads a configuration of another system and prints the topology document of a pool in it: its servers,"
                     + " and the"
                     + " rule by which that system gives them keys.",
-            "What the document does not say is told on standard error, line by line: what was left out, and why."
+            "What the document does not say is reported on standard error, line by line: what was left out, and why."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -152,7 +152,7 @@ public final class ImportCommand implements Callable<Integer> {
         List<Pool> placing =
                 pools.stream().filter(each -> each.refusal().isEmpty()).toList();
         if (placing.isEmpty()) {
-            return List.of(pools.get(0)); // to tell why it has no topology
+            return List.of(pools.get(0)); // to report why it has no topology
         }
         if (placing.size() > 1 && !all) {
             throw new Fault(configuration.name() + " has " + placing.size() + " pools, "

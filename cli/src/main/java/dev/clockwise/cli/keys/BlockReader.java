@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Cuts a stream into blocks of whole lines. Holds the start of one line besides the blocks of its callers. Safe for
- * several threads, of which one at a time reads.
+ * Cuts a stream into blocks of whole lines. Holds the start of one line besides the blocks of its callers. Thread-safe, of which one at a time reads.
  */
 final class BlockReader {
 

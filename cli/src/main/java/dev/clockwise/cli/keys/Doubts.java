@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Counts what may be part of the keys or only of the file's form, and warns of it. Not safe for several threads. */
+/** Counts what may be part of the keys or only of the file's form, and warns of it. Not thread-safe. */
 public final class Doubts {
 
     private static final String OR_RAW = ", or add --raw if the keys are meant so";

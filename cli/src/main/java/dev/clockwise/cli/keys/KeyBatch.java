@@ -2,7 +2,7 @@ package dev.clockwise.cli.keys;
 
 /**
  * Keys that follow each other in a block of lines, for sinks that do better with many at once. Valid during the call
- * only. Not safe for several threads.
+ * only. Not thread-safe.
  */
 public final class KeyBatch {
 

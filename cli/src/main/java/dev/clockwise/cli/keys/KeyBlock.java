@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** Whole lines, read at once; only the last line of all may lack its newline. Not safe for several threads. */
+/** Whole lines, read at once; only the last line of all may lack its newline. Not thread-safe. */
 final class KeyBlock {
 
     private final int most;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
 
-/** Tells of the reads of a stream. It lies below any decoding, so it counts the bytes of the file. */
+/** Reports the reads of a stream. It lies below any decoding, so it counts the bytes of the file. */
 final class WatchedStream extends FilterInputStream {
 
     private final Runnable pause;
@@ -15,7 +15,7 @@ final class WatchedStream extends FilterInputStream {
      * Watches a stream.
      *
      * @param pause is run before a read that may have to wait
-     * @param progress is told the number of bytes of each read
+     * @param progress is informed the number of bytes of each read
      */
     WatchedStream(InputStream in, Runnable pause, LongConsumer progress) {
         super(in);
@@ -33,7 +33,7 @@ final class WatchedStream extends FilterInputStream {
         return read;
     }
 
-    /** A stream that cannot tell, as of a named pipe, has no bytes at hand. */
+    /** A stream that cannot report, as of a named pipe, has no bytes at hand. */
     @Override
     public int available() {
         try {

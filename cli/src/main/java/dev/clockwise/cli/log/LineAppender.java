@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** Writes events to a stream, each on a line, as many as the rate allows. Safe for any thread. */
+/** Writes events to a stream, each on a line, as many as the rate allows. Thread-safe. */
 final class LineAppender extends AppenderBase<ILoggingEvent> {
 
     private static final String LEFT_OUT = "{} more events were left out within {} s: {}";
@@ -45,7 +45,7 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
         }
     }
 
-    /** Tells what was left out in windows that are over. */
+    /** Reports what was left out in windows that are over. */
     synchronized void step() {
         tell(limit.over(clock.getAsLong()));
     }

@@ -8,7 +8,7 @@ import java.util.function.LongFunction;
 
 /**
  * Writes lines on the log's own thread, so that a full pipe stops nobody else. When too much waits, new lines are
- * dropped, and one line in their place tells how many. Safe for any thread.
+ * dropped, and one line in their place reports how many. Thread-safe.
  */
 final class LineWriter {
 

@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The log of a process for as long as this is open: what Clockwise has to say, and warnings of libraries. Of events with
- * the same format at most 10 in 10 seconds are written, then one line with the number of the others. Safe for any
- * thread.
+ * the same format at most 10 in 10 seconds are written, then one line with the number of the others. Thread-safe.
  */
 public final class Logs implements AutoCloseable {
 
@@ -39,7 +38,7 @@ public final class Logs implements AutoCloseable {
         root.addAppender(appender);
         root.setLevel(Level.WARN);
         ours.setLevel(Level.INFO);
-        // They print a stack for each attempt to connect. The source tells once that its store is away.
+        // They print a stack for each attempt to connect. The source reports once that its store is unreachable.
         context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);
         context.getLogger("org.apache.curator").setLevel(Level.OFF);
         var unused = writing.scheduleWithFixedDelay(appender::step, STEP_MILLIS, STEP_MILLIS, TimeUnit.MILLISECONDS);

@@ -9,8 +9,7 @@ import java.util.Map;
 
 /**
  * Lets events of a kind through, {@value #MOST} in {@link #WINDOW}, and counts the others. A kind is what the text of a
- * message has in common with others: its format. Knows {@value #MOST_KINDS} kinds at a time; all beyond are one. Safe for
- * any thread.
+ * message has in common with others: its format. Knows {@value #MOST_KINDS} kinds at a time; all beyond are one. Thread-safe.
  */
 final class RateLimit {
 

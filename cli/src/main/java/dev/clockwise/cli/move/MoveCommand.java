@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
         name = "move",
         abbreviateSynopsis = true,
         description = {
-            "Changes the Redis nodes under traffic, and takes the keys along.",
+            "Online resharding: changes the Redis nodes under traffic, and takes the keys along.",
             "It shows the plan, checks the servers and asks. Then it copies the keys while their old owners serve, switches all routers at once, and deletes the originals.",
             "Ctrl-C stops it without harm. If it was killed, run it again. Without a terminal and without --yes it only shows the plan and the checks."
         },
@@ -61,7 +61,7 @@ import picocli.CommandLine.Spec;
             "  clockwise move topology.yaml next.yaml --yes",
             "  clockwise move -t topology.yaml --reverse",
             "",
-            "Exit code 0 means that it is done, even if a warning tells of leftover keys; 1 that it was not accepted, somebody else ended it, or a new owner may have lost keys; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md."
+            "Exit code 0 means that it is done, even if a warning reports leftover keys; 1 that it was not accepted, somebody else ended it, or a new owner may have lost keys; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md."
         })
 public final class MoveCommand implements Callable<Integer> {
 
@@ -237,7 +237,7 @@ public final class MoveCommand implements Callable<Integer> {
         return Exit.FOUND;
     }
 
-    /** The end is told before the signal is closed, because after Ctrl-C the process ends there. */
+    /** The end is reported before the signal is closed, because after Ctrl-C the process ends there. */
     @SuppressWarnings("try") // the signal is only to be caught meanwhile
     private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
         MoveProgress progress = new MoveProgress(terminal, named);

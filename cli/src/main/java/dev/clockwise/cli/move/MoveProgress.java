@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Tells on standard error how a move goes on: a line for each step, and its figures below. A terminal rewrites the figures.
+ * Reports on standard error how a move goes on: a line for each step, and its figures below. A terminal rewrites the figures.
  * A pipe gets them every five seconds. A thread of its own prints, so a blocked terminal cannot make the hold longer.
  */
 final class MoveProgress implements Progress, AutoCloseable {

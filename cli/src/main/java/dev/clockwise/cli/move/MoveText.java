@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells people what a move will do, and how it has ended. */
+/** Informs people what a move will do, and how it has ended. */
 final class MoveText {
 
     private static final int LISTED = 10;
@@ -143,7 +143,7 @@ final class MoveText {
         }
     }
 
-    /** On standard error, so it is told beside JSON too. */
+    /** On standard error, so it is reported beside JSON too. */
     void problem(Outcome outcome, TopologyName origin) {
         if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());

@@ -55,7 +55,7 @@ public final class TopologyOptions {
     @Option(
             names = "--points",
             paramLabel = "N",
-            description = "Points per unit of weight of a ring given by --nodes (default 160).")
+            description = "Points (virtual nodes) per unit of weight of a ring given by --nodes (default 160).")
     private @Nullable String points;
 
     @Option(
@@ -170,7 +170,7 @@ public final class TopologyOptions {
                 .orElse(topology);
     }
 
-    /** Refuses rules whose map only a file tells: a planner's would not be what another system's nodes hold. */
+    /** Refuses rules whose map only a file reports: a planner's would not be what another system's nodes hold. */
     private static void requireMap(PlacementRule rule, String none) {
         boolean planned = !(rule instanceof DialectRule) && Planner.of(rule).isPresent();
         if (rule.spaceOfGivenPoints().isPresent() && !planned) {
@@ -210,7 +210,7 @@ public final class TopologyOptions {
             List<String> known = TopologyDocument.placements();
             throw new Fault(PLACEMENT + " must be a type or a dialect (was \"" + placement + "\"): "
                     + NearNames.remedy(placement, known, "choose one")
-                    + "; docs/choosing.md tells the types, clockwise dialects the dialects");
+                    + "; docs/choosing.md explains the types, clockwise dialects the dialects");
         }
         String field = Dialects.named(placement).isPresent() ? "dialect" : "type";
         String options = word ? "{ " + field + ": " + placement + " }" : placement;

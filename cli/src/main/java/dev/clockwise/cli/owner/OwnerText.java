@@ -7,7 +7,7 @@ import dev.clockwise.cli.terminal.Output;
 import java.nio.charset.StandardCharsets;
 import java.util.IdentityHashMap;
 
-/** Prints lines of a key, a tab and its owners. Not safe for several threads. */
+/** Prints lines of a key, a tab and its owners. Not thread-safe. */
 final class OwnerText {
 
     private final Output out;

@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
             "  clockwise password",
             "  openssl rand -base64 24 | tee secret.txt | clockwise password",
             "",
-            "Only the first line counts. docs/server-document.md tells where the hash belongs."
+            "Only the first line counts. docs/server-document.md explains where the hash belongs."
         })
 public final class PasswordCommand implements Callable<Integer> {
 

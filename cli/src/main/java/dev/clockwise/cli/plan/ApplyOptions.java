@@ -65,7 +65,7 @@ final class ApplyOptions {
         return apply && (force || report.warning() == null);
     }
 
-    /** Replaces the topology, and tells {@code done} what happened. */
+    /** Replaces the topology, and informs {@code done} what happened. */
     void apply(TopologyName origin, Revision before, Revision after, String command, Consumer<String> done) {
         try (TopologySource source = TopologySource.open(origin.withSecrets())) {
             Publisher publisher = new Publisher(origin, source);

@@ -92,13 +92,13 @@ public final class AskOption {
         }
     }
 
-    /** Tells what was found, on standard error. */
+    /** Reports what was found, on standard error. */
     public static void tell(OldValues old, boolean applied, Terminal terminal) {
         old.found().forEach(each -> terminal.warn("warning: " + each.sentence()));
         if (!old.found().isEmpty()) {
             terminal.tell(
                     applied
-                            ? "note: the change is applied, so these values are served: docs/audit.md tells what to do"
+                            ? "note: the change is applied, so these values are served: docs/audit.md explains what to do"
                             : "note: if their present owners have lost these keys, they are the only copies: keep them. If not, run"
                                     + " clockwise audit --remove before the change, and empty a server that joins (docs/audit.md)");
         }

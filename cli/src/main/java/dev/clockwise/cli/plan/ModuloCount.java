@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the keys that modulo over the same nodes would move. Not safe for several threads. */
+/** Counts the keys that modulo over the same nodes would move. Not thread-safe. */
 final class ModuloCount {
 
     /** Modulo over the nodes of a topology. */

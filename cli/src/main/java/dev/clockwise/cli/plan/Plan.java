@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The plan between two given topologies, for the verbs that change a store or tell its history. Immutable. */
+/** The plan between two given topologies, for the verbs that change a store or report its history. Immutable. */
 public final class Plan {
 
     private final PlanReport report;

@@ -210,7 +210,7 @@ public final class PlanCommand implements Callable<Integer> {
                 terminal.out().flush();
             }
         } catch (Output.ReaderGone e) {
-            written.forEach(terminal::tell); // and the exit code still tells whether the plan was applied
+            written.forEach(terminal::tell); // and the exit code still reports whether the plan was applied
         }
     }
 

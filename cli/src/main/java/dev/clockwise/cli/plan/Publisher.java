@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Publishes a topology by compare-and-set. If somebody else was first, it tells what they changed. */
+/** Publishes a topology by compare-and-set. If somebody else was first, it reports what they changed. */
 public final class Publisher {
 
     private static final int LISTED = 5;
@@ -86,7 +86,7 @@ public final class Publisher {
         }
     }
 
-    /** Replaces {@code before}, and tells {@code done} what happened. */
+    /** Replaces {@code before}, and informs {@code done} what happened. */
     public void publish(Revision before, Revision next, String command, Consumer<String> done) {
         // An edit by hand may leave the version as it was, so the whole document is compared.
         if (!source.current().equals(before)) {
@@ -113,7 +113,7 @@ public final class Publisher {
         }
     }
 
-    /** The line that tells of a success. */
+    /** The line that reports a success. */
     public static String applied(TopologyName name, Revision revision) {
         return "applied: " + name + " is now at version " + revision.version();
     }
@@ -142,7 +142,7 @@ public final class Publisher {
     private String changesSince(long version) {
         long first = Math.max(version, source.current().version() - LISTED);
         StringBuilder text =
-                new StringBuilder(first > version ? "; clockwise topology history tells more than these" : "");
+                new StringBuilder(first > version ? "; clockwise topology history shows more than these" : "");
         NamedTopology previous = null;
         for (HistoryEntry entry : source.history(first, Long.MAX_VALUE)) {
             NamedTopology each = NamedTopology.byVersion(entry.revision());
@@ -175,7 +175,7 @@ public final class Publisher {
         }
     }
 
-    /** Runs what replaces a file. The file can lose its comments and its owner; {@code done} is told of that. */
+    /** Runs what replaces a file. The file can lose its comments and its owner; {@code done} is informed of that. */
     public static void replaceFile(Path file, long version, Runnable proposal, Consumer<String> done) {
         requireWritable(file);
         try {

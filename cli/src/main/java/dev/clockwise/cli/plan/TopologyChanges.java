@@ -39,7 +39,7 @@ final class TopologyChanges {
         byOptions = before.name().equals(after.name()) && !all.isEmpty();
     }
 
-    /** The changes. If the topology after is {@code written} to a file, a note tells of missing addresses. */
+    /** The changes. If the topology after is {@code written} to a file, a note reports missing addresses. */
     PlanReport.Changes report(boolean written) {
         boolean addresses = !all.isEmpty()
                 && all.stream().allMatch(change -> change.attribute().equals("address"));
@@ -158,7 +158,7 @@ final class TopologyChanges {
         return lines.stream().map(Wording::plain).toList();
     }
 
-    /** Tells of nodes that join without an address, though other nodes have one. */
+    /** Reports nodes that join without an address, though other nodes have one. */
     private void unaddressed(List<String> lines) {
         List<Node> nodes = after.nodes().stream()
                 .filter(node -> node.address() == null && before.node(node.id()).isEmpty())

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Standard output as bytes, in large blocks: keys pass through unharmed, whatever the locale. A reader that went away
- * ({@code clockwise owner … | head}) ends the command quietly. Not safe for several threads.
+ * ({@code clockwise owner … | head}) ends the command quietly. Not thread-safe.
  */
 public final class Output extends OutputStream {
 

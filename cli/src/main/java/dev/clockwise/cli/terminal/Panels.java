@@ -6,7 +6,7 @@ import java.util.function.Function;
 
 /**
  * A table too wide for a screen, in panels that stand side by side where they fit and below one another where not; each
- * table repeats the column that names the rows. Not safe for several threads.
+ * table repeats the column that names the rows. Not thread-safe.
  *
  * @param <R> what a row shows
  */

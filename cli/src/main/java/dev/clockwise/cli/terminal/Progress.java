@@ -2,7 +2,7 @@ package dev.clockwise.cli.terminal;
 
 import dev.clockwise.topology.text.Wording;
 
-/** Progress at a terminal for what takes over a second, in a line that is rewritten. Not safe for several threads. */
+/** Progress at a terminal for what takes over a second, in a line that is rewritten. Not thread-safe. */
 public final class Progress implements AutoCloseable {
 
     private static final long SECOND = 1_000_000_000L;

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Standard input, which can stand for one file only. Not safe for several threads. */
+/** Standard input, which can stand for one file only. Not thread-safe. */
 public final class StandardInput extends FilterInputStream {
 
     /** The argument that stands for it. */

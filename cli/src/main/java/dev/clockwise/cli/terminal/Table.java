@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Rows of cells under headings, columns aligned: numbers to the right, text to the left. Not safe for several threads.
+ * Rows of cells under headings, columns aligned: numbers to the right, text to the left. Not thread-safe.
  */
 public final class Table {
 

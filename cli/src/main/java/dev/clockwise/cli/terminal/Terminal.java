@@ -15,8 +15,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command talks to: standard input, output and error, and what is known of the screen. Not safe for several
- * threads.
+ * What a command talks to: standard input, output and error, and what is known of the screen. Not thread-safe.
  *
  * @param in standard input
  * @param out standard output
@@ -55,7 +54,7 @@ public record Terminal(
         this(new StandardInput(in), out, error, typed, screen, errorScreen, columns, clock, delay);
     }
 
-    /** The terminal of this process. The launcher tells its width, and which of the streams 0 to 2 are terminals. */
+    /** The terminal of this process. The launcher reports its width, and which of the streams 0 to 2 are terminals. */
     public static Terminal standard() {
         Map<String, String> environment = System.getenv();
         String terminals = Objects.requireNonNullElseGet(environment.get("CLOCKWISE_TTY"), Terminal::guessTerminals);
@@ -122,11 +121,11 @@ public record Terminal(
             printing.run();
             out.flush();
         } catch (Output.ReaderGone ignored) {
-            // The exit code tells the result.
+            // The exit code reports the result.
         }
     }
 
-    /** Asks a person, and tells whether the answer was yes. */
+    /** Asks a person, and returns whether the answer was yes. */
     public boolean confirms(String question) {
         tell(question + " Type yes or no.");
         try {

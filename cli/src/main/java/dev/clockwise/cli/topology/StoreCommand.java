@@ -26,7 +26,7 @@ abstract class StoreCommand implements Callable<Integer> {
         this.terminal = terminal;
     }
 
-    /** Gives the exit code. */
+    /** Returns the exit code. */
     abstract int run(Versions versions);
 
     @Override

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** {@code clockwise topology}: the one topology that many routers follow. */
 @Command(
         name = "topology",
-        description = "Shows and changes the topology that routers follow, and tells its history.",
+        description = "Shows and changes the topology that routers follow, and shows its history.",
         synopsisSubcommandLabel = "VERB",
         footerHeading = "%nExamples:%n",
         footer = {

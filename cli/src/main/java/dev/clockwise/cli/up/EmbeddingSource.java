@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A topology file whose nodes may have the address {@code embedded}. Listeners never see that word. This source starts the
- * servers, writes their addresses to the file as the next version, and tells that version.
+ * servers, writes their addresses to the file as the next version, and reports that version.
  *
  * <p>A move gets its servers at the {@link ServerDesk}, so this source publishes nothing for it. At its end it writes the word
- * back, so the file can be served again. That cancels a move, because its servers end. Safe for any thread.
+ * back, so the file can be served again. That cancels a move, because its servers end. Thread-safe.
  */
 final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
 
@@ -109,7 +109,7 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
 
     private void embedOrTell() {
         try {
-            var unused = embed(); // The file tells the result, as it tells any change.
+            var unused = embed(); // The file reports the result, as it reports any change.
         } catch (RuntimeException e) {
             served.fail(e);
             served.tell();

@@ -8,7 +8,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells where the page is, and opens it in the user's browser. */
+/** Reports where the page is, and opens it in the user's browser. */
 final class PageAddress {
 
     private PageAddress() {}

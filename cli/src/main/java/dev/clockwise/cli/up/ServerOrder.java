@@ -23,7 +23,7 @@ import java.util.TreeMap;
 
 /**
  * Gets embedded servers from the {@code up} that serves a file. The file does not change. When the order is closed, or this
- * process dies, {@code up} stops those that the file has never named. Not safe for several threads.
+ * process dies, {@code up} stops those that the file has never named. Not thread-safe.
  */
 public final class ServerOrder implements AutoCloseable {
 

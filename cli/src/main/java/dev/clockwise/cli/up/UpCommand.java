@@ -61,7 +61,7 @@ import picocli.CommandLine.Option;
             "",
             "Ends on Ctrl-C or SIGTERM: takes no more clients, and gives those that are there five seconds for replies"
                     + " that they wait for; the exit code is then 143 after SIGTERM, 130 after Ctrl-C. docs/commands.md"
-                    + " tells what becomes of each command, docs/admin.md what operators are told."
+                    + " explains what becomes of each command, docs/admin.md what operators can ask."
         })
 public final class UpCommand implements Callable<Integer> {
 

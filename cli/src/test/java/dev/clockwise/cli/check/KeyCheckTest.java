@@ -154,7 +154,7 @@ class KeyCheckTest {
         assertThat(findings.get(0).remedy()).startsWith("use more, smaller keys");
     }
 
-    /** Where the shares are uneven, they are what is to be mended first. */
+    /** Where the shares are uneven, they are what is to be fixed first. */
     @Test
     void skewOfTheRingIsNotBlamedOnKeys() {
         Inputs inputs = Inputs.of(RingRule.ofPoints(2), "a", "b", "c", "d").accesses(keys(20_000));

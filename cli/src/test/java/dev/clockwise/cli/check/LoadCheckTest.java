@@ -100,7 +100,7 @@ class LoadCheckTest {
         assertThat(report(input).proposal()).isNull();
     }
 
-    /** Where a planner turns weights into points, what it would move is told. */
+    /** Where a planner turns weights into points, what it would move is reported. */
     @Test
     void plannedPlacementsMoveWhatTheirPlannerMoves() {
         Planner planner = Planner.of(RingRule.TOKENS).orElseThrow();

@@ -74,7 +74,7 @@ class WeightChecksTest {
         assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0").names(VANISHING)).isEmpty();
     }
 
-    /** Weights tell a part of all points, or nothing, so that they may all be small. */
+    /** Weights report a part of all points, or nothing, so that they may all be small. */
     @Test
     void aWeightOfARingThatSharesItsPoints() {
         RingRule shared = RingRule.NATIVE.withCount(WeightCount.SHARE);

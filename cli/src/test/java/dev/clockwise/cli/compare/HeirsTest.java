@@ -25,7 +25,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What one pass over the cells tells of each loss is what rebuilding without the node tells. */
+/** What one pass over the cells reports each loss is what rebuilding without the node reports. */
 class HeirsTest {
 
     private static final Space HUNDRED = Space.modulus(100);

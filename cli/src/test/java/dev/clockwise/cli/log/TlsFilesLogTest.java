@@ -13,7 +13,7 @@ import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the log tells of files of TLS that are looked at again and again: each thing once. */
+/** What the log reports files of TLS that are looked at again and again: each thing once. */
 class TlsFilesLogTest {
 
     private static final Path FILES = Path.of("..", "redis", "server", "src", "test", "resources", "tls");

@@ -64,7 +64,7 @@ final class Keepers {
         return String.join("\n", lines);
     }
 
-    /** Members tell each other their ports. So a proxy has the same port, at an address that only one member uses. */
+    /** Members report each other their ports. So a proxy has the same port, at an address that only one member uses. */
     private String hosts(int member, @Nullable Network network) throws IOException {
         StringBuilder hosts = new StringBuilder();
         for (int other = 0; other < COUNT; other++) {

@@ -45,7 +45,7 @@ final class Key {
         taken.set(inDoubt);
     }
 
-    /** No write on it can arrive any more. So one read tells what it holds, and clients may take it again. */
+    /** No write on it can arrive any more. So one read reports what it holds, and clients may take it again. */
     void settle(TestClient owner) throws IOException {
         Action read = kind.read(name);
         assertThat(judge(read, owner.ask(read.lines().get(0)))).isEmpty();

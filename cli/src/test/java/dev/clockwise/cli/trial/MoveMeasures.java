@@ -90,7 +90,7 @@ class MoveMeasures {
             return Timing.of(site, () -> follow(site.startMove(source, size, options)));
         }
 
-        /** The report comes at the end of the move, and tells how long it took. */
+        /** The report comes at the end of the move, and describes how long it took. */
         private static Probe.Span follow(Program move) throws InterruptedException {
             String firstLine = move.awaitLine("\\{");
             long end = System.nanoTime();

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Proxies between the processes of a site. A cut loses no bytes: they arrive late, when it is mended. */
+/** Proxies between the processes of a site. A cut loses no bytes: they arrive late, when it is fixed. */
 final class Network {
 
     /** One way between two processes, which are known by their names. */

@@ -2,7 +2,7 @@ package dev.clockwise.hash;
 
 import java.util.zip.CRC32;
 
-/** Cyclic redundancy checks. Safe for any thread. */
+/** Cyclic redundancy checks. Thread-safe. */
 final class Crc {
 
     private static final int POLYNOMIAL_16 = 0x1021;

@@ -3,7 +3,7 @@ package dev.clockwise.hash;
 /**
  * Which bytes of a digest form a number, and in which order.
  *
- * <p>Immutable and safe for any thread.
+ * <p>Immutable and thread-safe.
  *
  * @param offset the first byte used, from 0
  * @param bytes how many bytes are used, from 1

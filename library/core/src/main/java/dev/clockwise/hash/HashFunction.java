@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * integer in big-endian order. The numeric functions here allocate nothing. The others allocate each digest.
  *
  * <p>The standard functions are the constants of this class. The module {@code clockwise-dialects} adds those of other
- * systems. A function equals only itself, so make it once. Immutable and safe for any thread.
+ * systems. A function equals only itself, so make it once. Immutable and thread-safe.
  */
 public final class HashFunction {
 
@@ -56,13 +56,13 @@ public final class HashFunction {
     /** SHA-256 (FIPS 180-4). */
     public static final HashFunction SHA256 = ofDigest("sha256", 256, JdkDigest.SHA_256::of);
 
-    /** The code of a function that gives an integer. It must be safe for any thread. */
+    /** The code of a function that gives an integer. It must be thread-safe. */
     public interface Numeric {
         /** The hash of a range of bytes. Bits above the length of the digest are ignored. */
         long of(byte[] bytes, int offset, int length);
     }
 
-    /** The code of a function that gives a row of bytes. It must be safe for any thread. */
+    /** The code of a function that gives a row of bytes. It must be thread-safe. */
     public interface Digest {
         /** The digest of a range of bytes, in a new array. */
         byte[] of(byte[] bytes, int offset, int length);

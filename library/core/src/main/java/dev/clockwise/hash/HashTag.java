@@ -8,8 +8,7 @@ import java.util.Locale;
  * <p>The part is what lies between the first {@code open} in the key and the first {@code close} after it. It is hashed
  * where it has a byte or more; otherwise the whole key is. That is the rule of Redis Cluster (Redis Cluster
  * specification, "Hash tags"), whose tag is {@link #BRACES}, and of twemproxy, whose users choose the two characters.
- * They may be the same. Some clients treat an empty part in another way: {@link Empty}. Immutable and safe for any
- * thread. O(length) a key, but for {@link Empty#REACHES_ON}, whose worst is O(length × lines); allocates nothing.
+ * They may be the same. Some clients treat an empty part in another way: {@link Empty}. Immutable and thread-safe. O(length) a key, but for {@link Empty#REACHES_ON}, whose worst is O(length × lines); allocates nothing.
  *
  * @param open the character before the part, of printable ASCII
  * @param close the character after the part, of printable ASCII

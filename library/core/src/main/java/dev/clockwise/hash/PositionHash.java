@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * modulo; for keys, also the hash tag that names the part which is hashed, and the prefix that is hashed before it, if
  * there are any; and whether positions are in the order of signed numbers.
  *
- * <p>Two placements can be compared exactly when their keys have equal position hashes. Immutable and safe for any
- * thread. O(length) a call; allocates nothing for {@linkplain HashFunction#isNumeric() numeric} functions in
+ * <p>Two placements can be compared exactly when their keys have equal position hashes. Immutable and thread-safe. O(length) a call; allocates nothing for {@linkplain HashFunction#isNumeric() numeric} functions in
  * {@linkplain Space#isNarrow() narrow} spaces without a prefix.
  */
 public final class PositionHash {

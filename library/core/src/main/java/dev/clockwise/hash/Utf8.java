@@ -7,7 +7,7 @@ import java.util.Arrays;
  * the thread's buffer has grown to its keys.
  *
  * <p>The bytes are those of {@code String.getBytes(UTF_8)}: half of a surrogate pair becomes a question mark. A thread
- * keeps at most {@value #MAX_KEPT} bytes; longer keys get a buffer of their own. Safe for any thread; the buffer is
+ * keeps at most {@value #MAX_KEPT} bytes; longer keys get a buffer of their own. Thread-safe; the buffer is
  * valid until the thread's next call.
  */
 public final class Utf8 {

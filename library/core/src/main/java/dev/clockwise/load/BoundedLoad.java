@@ -29,7 +29,7 @@ import java.util.function.BiFunction;
  * load.release(node);
  * }</pre>
  *
- * <p>Safe for any thread, and lock-free. If the owner has room, nothing is allocated beyond the lookup.
+ * <p>Thread-safe, and lock-free. If the owner has room, nothing is allocated beyond the lookup.
  *
  * <p>Mirrokni, Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, SODA 2018, DOI
  * 10.1137/1.9781611975031.39, arXiv 1608.01350.
@@ -125,7 +125,7 @@ public final class BoundedLoad {
         return tryOwner(now, owner) ? owner : forward((placement, n) -> placement.ownersAt(Position.of(position), n));
     }
 
-    /** Counts the key in the total, and tells whether its owner took it. Without an owner nothing is counted. */
+    /** Counts the key in the total, and returns whether its owner took it. Without an owner nothing is counted. */
     private boolean tryOwner(Snapshot now, Node owner) {
         return owner.isNone() || now.take(owner, total.incrementAndGet());
     }

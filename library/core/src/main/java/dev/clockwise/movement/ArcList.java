@@ -12,8 +12,7 @@ import java.util.RandomAccess;
 
 /**
  * The arcs of a movement, as long as their pairs of owners allow; the one that wraps comes last. Kept in arrays
- * (44 bytes an arc) and shown as {@link Arc} objects made on demand. Immutable once built; safe for any
- * thread.
+ * (44 bytes an arc) and shown as {@link Arc} objects made on demand. Immutable once built; thread-safe.
  */
 final class ArcList extends AbstractList<Arc> implements RandomAccess {
 

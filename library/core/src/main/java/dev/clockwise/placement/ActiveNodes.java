@@ -77,7 +77,7 @@ final class ActiveNodes {
     }
 
     /**
-     * Writes the preference list that a walk gives, and tells its size. The list takes the first node of each zone in
+     * Writes the preference list that a walk gives, and returns its size. The list takes the first node of each zone in
      * the order of the walk, then the second of each zone, and so on. So losing a node lets in at most one other.
      * Allocates nothing.
      *

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * Finds the owner or the cell of a position in a ring of at most 2^64 positions.
  *
  * <p>About O(1) where points lie as hashes do, and O(log points) where they are crowded. An owner is the number of a
- * node, here called its code. Immutable and safe for any thread.
+ * node, here called its code. Immutable and thread-safe.
  */
 final class ArcIndex {
 
@@ -29,7 +29,7 @@ final class ArcIndex {
      *
      * So a lookup is one load from a table, most often, and exact always: bucket, place and block are computed from the
      * upper 32 bits of the position by multiplication, which never puts a lower position after a higher one, and what
-     * they cannot tell apart is searched for.
+     * they cannot distinguish is searched for.
      *
      *     bucket   second owner | first owner | cut       all ones for a search; places are odd, and so are cuts of two
      *              (code bits)  | (code bits) | (rest)    owners; that of one owner is 0, which no place equals

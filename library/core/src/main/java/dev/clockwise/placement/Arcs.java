@@ -4,7 +4,7 @@ import dev.clockwise.Position;
 
 /**
  * A partition into arcs: each cell holds neighbouring positions. The cells ascend from position 0 to the end of the
- * space. Immutable and safe for any thread.
+ * space. Immutable and thread-safe.
  */
 public sealed interface Arcs extends Partition permits RingArcs, Slots {
 

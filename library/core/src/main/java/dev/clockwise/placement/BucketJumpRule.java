@@ -20,7 +20,7 @@ import java.util.Optional;
  * <p>A bucket that no active node names is a <em>hole</em>. Each key in it goes to the node that ranks first by weighted
  * rendezvous. The preference list is the owner, then the other nodes by that ranking, zones spread.
  *
- * <p>Lookup O(log buckets), and O(nodes) more in a hole; 4 bytes a bucket. Immutable and safe for any thread.
+ * <p>Lookup O(log buckets), and O(nodes) more in a hole; 4 bytes a bucket. Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position, in a space of at most 2^64
  * @param buckets how many buckets there are, from 1 to {@value #MAX_BUCKETS}

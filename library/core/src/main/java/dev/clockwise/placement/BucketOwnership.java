@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Ownership under a {@link BucketJumpRule}. A node's share is that of its buckets, plus its weight's part of the holes.
- * Immutable and safe for any thread.
+ * Immutable and thread-safe.
  */
 public final class BucketOwnership implements ExpectedOwnership {
 

@@ -10,7 +10,7 @@ import java.util.List;
  * Ownership without cells. Every position has an owner, but the only way to find it is to ask. So shares and
  * movements are what theory expects.
  *
- * <p>Immutable and safe for any thread.
+ * <p>Immutable and thread-safe.
  */
 public sealed interface ExpectedOwnership extends Ownership
         permits RendezvousOwnership, RankedOwnership, BucketOwnership {

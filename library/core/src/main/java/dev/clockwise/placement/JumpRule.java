@@ -15,7 +15,7 @@ import java.util.List;
  * their keys move. Weights are ignored. Copies go to the next nodes of the list.
  *
  * <p>Lookup O(log nodes), without a table. Lamping and Veach, arXiv 1406.2294; equal to Guava's {@code
- * Hashing.consistentHash}. Immutable and safe for any thread.
+ * Hashing.consistentHash}. Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position, in a space of at most 2^64
  */

@@ -5,7 +5,7 @@ import dev.clockwise.Node;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The preference list of each cell, worked out once. Immutable and safe for any thread. */
+/** The preference list of each cell, worked out once. Immutable and thread-safe. */
 final class KeptLists {
 
     private final int copies;
@@ -52,7 +52,7 @@ final class KeptLists {
         return Footprint.array(numbers.length, Character.BYTES);
     }
 
-    /** Writes the list of a cell, and tells its size. */
+    /** Writes the list of a cell, and returns its size. */
     int read(int cell, Node[] into) {
         for (int place = 0, at = cell * size * width; place < size; place++, at += width) {
             into[place] = nodes[width == 1 ? numbers[at] : numbers[at] | (numbers[at + 1] << Character.SIZE)];

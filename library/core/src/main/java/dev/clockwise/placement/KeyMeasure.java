@@ -11,7 +11,7 @@ import java.math.BigInteger;
  * <p>A hash of H values taken modulo a space of M positions gives ⌊H/M⌋ + 1 values to each position below H mod M, and
  * ⌊H/M⌋ to each other. For H a multiple of M (every native placement) that is one measure for all; a hash narrower than
  * its space reaches only the positions below H; and a short hash modulo an odd size is uneven, which shares then show.
- * Immutable and safe for any thread.
+ * Immutable and thread-safe.
  */
 public final class KeyMeasure {
 
@@ -50,7 +50,7 @@ public final class KeyMeasure {
         return new Tally();
     }
 
-    /** A sum of disjoint arcs of positions, exact. Not safe for several threads. */
+    /** A sum of disjoint arcs of positions, exact. Not thread-safe. */
     public final class Tally {
         private final Sum all = new Sum();
         private final Sum below = new Sum();

@@ -11,7 +11,7 @@ import java.util.List;
  * Nodes ranked for each whole key, as other systems do that hash the key together with each node's name, so that no
  * position of the key stands for it.
  *
- * <p>Lookup costs a hash of the key and a name for each node, or more. Immutable and safe for any thread.
+ * <p>Lookup costs a hash of the key and a name for each node, or more. Immutable and thread-safe.
  *
  * @param scoreHash how a key with a node's name becomes the node's score, in a space of at most 2^64; what the
  *     {@linkplain Placement#keyHash() key hash} of such a placement is

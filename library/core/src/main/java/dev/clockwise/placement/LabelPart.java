@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A part of a label: its kind, and its text where that is known. Immutable and safe for any thread. */
+/** A part of a label: its kind, and its text where that is known. Immutable and thread-safe. */
 final class LabelPart {
 
     /** What stands for a part of a label. */

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * written {@code {{}}} and {@code }}} when they are meant.
  *
  * <p>There may be alternatives: a node takes the first that asks only for what it has. A node may lack {@code {unix}},
- * {@code {name}}, and what is read of a socket address. Immutable and safe for any thread.
+ * {@code {name}}, and what is read of a socket address. Immutable and thread-safe.
  */
 public final class LabelTemplate {
 
@@ -172,7 +172,7 @@ public final class LabelTemplate {
         return new Speller(topology);
     }
 
-    /** Spells the labels of one topology's nodes. Not safe for several threads. */
+    /** Spells the labels of one topology's nodes. Not thread-safe. */
     public final class Speller {
         private final Topology topology;
         /** The nodes' places in the list; empty until one is asked for. */

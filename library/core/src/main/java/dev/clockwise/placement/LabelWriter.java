@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Writes the labels of one node into the slots of one array. The text before the first number is written once. Labels
- * are written ahead, because a hash must wait for bytes that were only just written. Not safe for several threads.
+ * are written ahead, because a hash must wait for bytes that were only just written. Not thread-safe.
  */
 final class LabelWriter {
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The order in which another system lists its servers, which some rules place by: the attribute {@value #ORDER} of the
  * nodes, an integer from 0.
  *
- * <p>Nodes with an order come before those without; where it does not tell two apart, the order of ids does. Native
+ * <p>Nodes with an order come before those without; where it does not distinguish two, the order of ids does. Native
  * placements never ask for it.
  */
 public final class Listing {

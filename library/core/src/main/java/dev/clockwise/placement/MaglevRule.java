@@ -21,7 +21,7 @@ import java.util.List;
  * leaves some entries unused. Specified in {@code docs/formats/maglev-v1.md}. Eisenbud et al., "Maglev: A Fast and
  * Reliable Software Network Load Balancer", NSDI 2016, section 3.4.
  *
- * <p>Lookup O(1); 2 bytes an entry; built in O(table × log(table × nodes)) expected. Immutable and safe for any thread.
+ * <p>Lookup O(1); 2 bytes an entry; built in O(table × log(table × nodes)) expected. Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position; default XXH3-64
  * @param table how many entries the table has, a prime; default 65,537

@@ -14,7 +14,7 @@ import java.util.List;
  *
  * <p>Nodes are numbered in the order of their ids; weights are brought to the smallest whole numbers that keep their
  * proportions. Even to within one position, but a change of the set remaps nearly all keys: of keys spread evenly, all
- * but 1 in max(n, m) when n nodes become m. Immutable and safe for any thread.
+ * but 1 in max(n, m) when n nodes become m. Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position; default XXH3-64
  */

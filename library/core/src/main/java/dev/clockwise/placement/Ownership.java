@@ -10,7 +10,7 @@ import java.util.List;
  * Who owns which positions of a space, and how well that is known: position by position in numbered cells ({@link
  * Partition}), or only by what theory expects ({@link ExpectedOwnership}).
  *
- * <p>This is what lookup, balance and movement see of any placement. Immutable and safe for any thread.
+ * <p>This is what lookup, balance and movement see of any placement. Immutable and thread-safe.
  */
 public sealed interface Ownership permits Partition, ExpectedOwnership {
 

@@ -9,7 +9,7 @@ import dev.clockwise.PreferenceList;
  * preference list.
  *
  * <p>Cells are neighbouring positions ({@link Arcs}) or classes of positions modulo a number ({@link
- * Residues}). Immutable and safe for any thread.
+ * Residues}). Immutable and thread-safe.
  */
 public sealed interface Partition extends Ownership permits Arcs, Residues {
 
@@ -31,7 +31,7 @@ public sealed interface Partition extends Ownership permits Arcs, Residues {
     /** The preference list of a cell. */
     PreferenceList owners(int cell, int copies);
 
-    /** Writes the preference list of a cell, as long as the array, and tells its size. */
+    /** Writes the preference list of a cell, as long as the array, and returns its size. */
     default int owners(int cell, Node[] into) {
         return owners(cell, into.length).copyInto(into);
     }

@@ -7,7 +7,7 @@ import java.math.BigDecimal;
  * together.
  *
  * <p>The usual ones are {@link WeightCount}; other systems' arithmetic is in {@code dev.clockwise.dialect}.
- * Implementations are immutable, safe for any thread, and told apart by their names.
+ * Implementations are immutable, thread-safe, and distinguished by their names.
  */
 public interface PointCount {
 

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * How the nodes of a ring get their points, as data: from labels, from the nodes themselves,
  * or as some other system makes them.
  *
- * <p>Implementations are immutable, equal when they give the same points, and safe for any thread.
+ * <p>Implementations are immutable, equal when they give the same points, and thread-safe.
  */
 public interface PointRule {
 
@@ -23,7 +23,7 @@ public interface PointRule {
      */
     Maker maker(Topology topology);
 
-    /** Makes the points of the active nodes of one topology. Not safe for several threads. */
+    /** Makes the points of the active nodes of one topology. Not thread-safe. */
     interface Maker {
 
         /**

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * How another system ranks the nodes for a position, or for a whole key, without points or a table.
  *
- * <p>Implementations are immutable and safe for any thread.
+ * <p>Implementations are immutable and thread-safe.
  */
 public interface Ranking {
 
@@ -44,7 +44,7 @@ public interface Ranking {
      */
     Ranker ranker(List<Node> listed);
 
-    /** Ranks some nodes, numbered from 0 as they were given. Immutable and safe for any thread. */
+    /** Ranks some nodes, numbered from 0 as they were given. Immutable and thread-safe. */
     interface Ranker {
 
         /**

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * weights over the least weight: of two competing costs the lower wins falsely only where they lie within the cut of
  * each other, and the lead of the first of n exponential variables is below g with a probability of at most g × the sum
  * of their rates. Where all weights are alike no logarithm is taken and nothing is cut. Lookup O(nodes); 16 bytes a
- * node. Immutable and safe for any thread.
+ * node. Immutable and thread-safe.
  */
 public final class RendezvousOwnership implements ExpectedOwnership {
 

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The preference list of a residue is its owner, then the other nodes as they come along the table from there, then
  * those that own no residue, in the order of ids; zones spread. Lookup O(1); a list takes as many steps as it is far to
  * the last of its nodes, which is O(table) where one of them owns few residues or none. 2 bytes a residue, 3 where
- * there are more than 65,536 nodes. Immutable and safe for any thread.
+ * there are more than 65,536 nodes. Immutable and thread-safe.
  */
 final class ResidueTable implements Residues {
 
-    /** The most nodes that the low halves of their numbers tell apart. */
+    /** The most nodes that the low halves of their numbers distinguish. */
     private static final int MAX_LOW = 1 << Character.SIZE;
 
     private final Space space;

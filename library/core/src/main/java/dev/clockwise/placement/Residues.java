@@ -10,7 +10,7 @@ import java.util.List;
  * first(c)} to {@code first(c + 1) - 1} when divided by the modulus; the first cell starts at residue 0 and the last
  * ends with the modulus.
  *
- * <p>Immutable and safe for any thread.
+ * <p>Immutable and thread-safe.
  */
 public sealed interface Residues extends Partition, NodeOrder permits ResidueRuns, ResidueTable {
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The arc that wraps makes two cells, the last and the first. A walk meets the cells in the order of the ring. After
  * each cell it meets the points that lost the tie there. Up to 2^64 positions, an index finds owners in O(1), with at
- * most 35 bytes a point. A larger space is searched in O(log points). Immutable and safe for any thread.
+ * most 35 bytes a point. A larger space is searched in O(log points). Immutable and thread-safe.
  */
 public final class RingArcs implements Arcs, NodeOrder {
 

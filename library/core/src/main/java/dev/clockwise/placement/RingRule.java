@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring as data: how points are labelled, hashed and cut, how many a node has, and which point owns a position.
+ * A ring as data: how points (virtual nodes) are labelled, hashed and cut, how many a node has, and which point owns a position.
  *
  * <p>{@link #NATIVE} is the native ring, version 1. Any other ring is described by changing parts of it:
  *
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>By default a node of weight w has {@code points * w} points, rounded half up. An active node has at least one.
- * A part that is out of range is refused with {@link IllegalArgumentException}. Immutable and safe for any thread.
+ * A part that is out of range is refused with {@link IllegalArgumentException}. Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position; its space and its sign are those of the whole ring
  * @param pointRule how the nodes get their points
@@ -59,7 +59,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
 
     /**
      * A sorted list that is sliced: a node's points are the starts of its slices in the native space, and a key belongs
-     * to the last start at or before its position, below the lowest one to the highest. Weights only tell drained nodes
+     * to the last start at or before its position, below the lowest one to the highest. Weights only distinguish drained nodes
      * from active ones; a node that leaves gives its slices to the neighbours below.
      */
     public static final RingRule RANGE = TOKENS.withBoundary(Boundary.AT_OR_BEFORE);
@@ -136,7 +136,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return withPointRule(new LabelledPoints(pointHash(), pointsPerLabel(), label(), points(), count));
     }
 
-    /** This ring with the points that its nodes name. Weights then only tell which nodes are drained. */
+    /** This ring with the points that its nodes name. Weights then only report which nodes are drained. */
     public RingRule withGivenPoints() {
         return withPointRule(new GivenPoints(keyHash.space()));
     }

@@ -17,7 +17,7 @@ import java.util.List;
  * as exact fractions of integers ({@link Log2}), so the ranking is the same on every machine. What is ranked first
  * among all nodes is unchanged by nodes that come or go but do not rank first.
  *
- * <p>O(nodes) for the first, 16 bytes a node. Immutable and safe for any thread. Thaler and Ravishankar, "Using
+ * <p>O(nodes) for the first, 16 bytes a node. Immutable and thread-safe. Thaler and Ravishankar, "Using
  * name-based mappings to increase hit rates", IEEE/ACM ToN 1998, DOI 10.1109/90.663936; weights: Schindelhauer and
  * Schomaker, "Weighted distributed hash tables", SPAA 2005, DOI 10.1145/1073970.1074008.
  */
@@ -173,7 +173,7 @@ final class Scores {
 
     /**
      * The nodes by rank, found as far as they are asked for: a heap that is emptied from the top. O(nodes) to make,
-     * O(log nodes) a step. Not safe for several threads.
+     * O(log nodes) a step. Not thread-safe.
      */
     final class RankOrder implements NodeOrder {
         private final long number;

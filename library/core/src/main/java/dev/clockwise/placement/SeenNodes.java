@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * Which zones and nodes a walk has met: marks of the calling thread, so that a walk allocates nothing once they have
- * grown to its topology. Empty between two walks. Not safe for several threads.
+ * grown to its topology. Empty between two walks. Not thread-safe.
  */
 final class SeenNodes {
 

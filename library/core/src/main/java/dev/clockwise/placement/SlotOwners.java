@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The owners of slots, by number, while they are worked out. Not safe for several threads. */
+/** The owners of slots, by number, while they are worked out. Not thread-safe. */
 final class SlotOwners {
 
     private final Scores scores;

@@ -23,10 +23,10 @@ import java.util.Optional;
  * one that is even and moves the least. A slot that no active node claims, because its owner left or is drained or
  * because it was never given, belongs to the node that ranks first for its number by {@linkplain Scores rendezvous}, so
  * that every key has an owner and losing a node moves only that node's keys. A slot's preference list is its owner,
- * then the other nodes by that ranking, zones spread. Weights rank nodes and tell drained ones; they give no slots.
+ * then the other nodes by that ranking, zones spread. Weights rank nodes and distinguish drained ones; they give no slots.
  *
  * <p>Lookup O(1); 2 bytes a slot and 16 a node, and about 40 bytes a slot in the nodes; built in O(slots + unclaimed
- * slots × nodes). Immutable and safe for any thread. The slots of Redis Cluster are specified in its <a
+ * slots × nodes). Immutable and thread-safe. The slots of Redis Cluster are specified in its <a
  * href="https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/">cluster specification</a>.
  *
  * @param keyHash how a key becomes a slot

@@ -12,11 +12,11 @@ import java.util.List;
  * of it where there are as many slots as positions.
  *
  * <p>The preference list of a slot is its owner, then the other nodes by {@linkplain Scores rendezvous} for the slot's
- * number, zones spread. Lookup O(1), lists O(nodes); 2 bytes a slot and 16 a node. Immutable and safe for any thread.
+ * number, zones spread. Lookup O(1), lists O(nodes); 2 bytes a slot and 16 a node. Immutable and thread-safe.
  */
 public final class Slots implements Arcs {
 
-    /** The most nodes that a table tells apart. */
+    /** The most nodes that a table distinguishes. */
     static final int MAX_NODES = Character.MAX_VALUE;
 
     private final Space space;
@@ -24,7 +24,7 @@ public final class Slots implements Arcs {
     private final Scores scores;
     /** The number of the owner of each slot. */
     private final char[] owners;
-    /** How many low bits of a position do not tell its slot. */
+    /** How many low bits of a position do not report its slot. */
     private final int shift;
 
     Slots(Space space, ActiveNodes members, Scores scores, char[] owners, int shift) {
@@ -36,7 +36,7 @@ public final class Slots implements Arcs {
     }
 
     /**
-     * Refuses more nodes than a table tells apart.
+     * Refuses more nodes than a table distinguishes.
      *
      * @throws IllegalArgumentException if there are more than {@value #MAX_NODES}
      */

@@ -23,10 +23,10 @@ import java.util.Optional;
  * mapping and must never change. Specified in {@code docs/formats/slots-v1.md}.
  *
  * <p>Lookup O(1); 2 bytes a slot; built in O(slots × nodes), patched in O(slots) when a node joins, and in the leaver's
- * slots × nodes when one leaves. Immutable and safe for any thread.
+ * slots × nodes when one leaves. Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position
- * @param bits how many bits of a position tell its slot
+ * @param bits how many bits of a position report its slot
  * @param capacity the greatest share of a node over the share that its weight asks for; empty for no limit
  */
 public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> capacity) implements PlacementRule {

@@ -6,7 +6,7 @@ import dev.clockwise.Topology;
 /**
  * How a table that a position is looked up in, modulo its size, gets its entries.
  *
- * <p>Implementations are immutable and safe for any thread.
+ * <p>Implementations are immutable and thread-safe.
  */
 public interface TableEntries {
 

@@ -12,7 +12,7 @@ import java.util.List;
  * Position modulo the size of a table whose entries some other system fills: lists of servers repeated by weight,
  * buckets.
  *
- * <p>Preference lists go along the table. Lookup O(1). Immutable and safe for any thread.
+ * <p>Preference lists go along the table. Lookup O(1). Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position
  * @param fill how the table is filled

@@ -81,7 +81,7 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
         RingArcs arcs = compiler.compile(members);
         int cell = arcs.cellAt(position);
         IntUnaryOperator rankAt = step -> compiler.point(arcs.entryAt(cell, step));
-        // The two cells of the arc that wraps follow each other. Their point is told once.
+        // The two cells of the arc that wraps follow each other. Their point is reported once.
         return IntStream.range(0, arcs.cells() + arcs.losers())
                 .filter(step -> step == 0 || rankAt.applyAsInt(step) != rankAt.applyAsInt(step - 1))
                 .map(rankAt)
@@ -124,7 +124,7 @@ record Walk(String words, Function<Position, Stream<Walk.Place>> places) {
                                         : "next in the order of ids")));
     }
 
-    /** The owner of the slot, then the ranking. {@code reason} tells why the owner may not rank first. */
+    /** The owner of the slot, then the ranking. {@code reason} reports why the owner may not rank first. */
     static Walk ofSlots(Arcs slots, ActiveNodes members, int shift, String reason) {
         return new Walk("the node of its slot", position -> {
             long slot = position.low() >>> shift;

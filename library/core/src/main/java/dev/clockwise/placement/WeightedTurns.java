@@ -7,7 +7,7 @@ import java.util.Arrays;
  * ⌊(t−1)·wᵢ/w⌋ takes one, in the order of numbers; w is the greatest weight.
  *
  * <p>The k-th turn of a node comes in round ⌈k·w/wᵢ⌉, worked out from the one before it, so rounds in which nobody else
- * takes a turn cost nothing. O(log nodes) a turn. Not safe for several threads.
+ * takes a turn cost nothing. O(log nodes) a turn. Not thread-safe.
  */
 final class WeightedTurns {
 

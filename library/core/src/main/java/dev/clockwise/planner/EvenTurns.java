@@ -8,7 +8,7 @@ import java.util.PriorityQueue;
  *
  * <p>The chairman assignment of Tijdeman (Discrete Mathematics 32, 1980, DOI 10.1016/0012-365X(80)90269-1): of those
  * who may have a turn without being ahead by one, the next is who would be behind by one the soonest. O(turns log
- * takers). Not safe for several threads.
+ * takers). Not thread-safe.
  */
 final class EvenTurns {
 

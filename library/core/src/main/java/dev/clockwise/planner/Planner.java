@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * Assigns {@linkplain Node#points() points} to nodes, for rules that keep their map in the document.
  *
- * <p>Deterministic: the same arguments give the same points. Implementations are immutable and safe for any thread.
+ * <p>Deterministic: the same arguments give the same points. Implementations are immutable and thread-safe.
  */
 public interface Planner {
 

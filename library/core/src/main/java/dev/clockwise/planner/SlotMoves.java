@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 
 /**
  * Which slots go from which holder to which taker, while it is worked out. A holder gives no more than it must, a taker
- * gets no more than it lacks. Not safe for several threads.
+ * gets no more than it lacks. Not thread-safe.
  */
 final class SlotMoves {
 

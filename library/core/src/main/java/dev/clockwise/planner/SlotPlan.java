@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * One change of a slot table while it is worked out. Holders are numbered as the active nodes before, the next number
- * standing for none; takers as the active nodes wanted. Not safe for several threads.
+ * standing for none; takers as the active nodes wanted. Not thread-safe.
  */
 final class SlotPlan {
 

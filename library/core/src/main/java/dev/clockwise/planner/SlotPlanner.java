@@ -20,7 +20,7 @@ import java.util.Map;
  * slot's preference list before), all others to the node that ranks first for them, and only the rest in proportion; so
  * the copies stay as even as those of rendezvous.
  *
- * <p>O(slots log nodes) where there is one copy, else O(slots × nodes). Immutable and safe for any thread.
+ * <p>O(slots log nodes) where there is one copy, else O(slots × nodes). Immutable and thread-safe.
  */
 final class SlotPlanner implements Planner {
 

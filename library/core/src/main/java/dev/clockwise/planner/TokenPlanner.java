@@ -19,7 +19,7 @@ import java.util.List;
  * another system may stay as uneven as it is, up to 50 %. If the ring was within these bounds before, nodes that keep
  * their weight exchange no keys. The planner aims at 40 tokens a node. It does not even out the copies.
  *
- * <p>Deterministic, immutable and safe for any thread. After Miranda et al., "Random slicing", DOI 10.1145/2632230.
+ * <p>Deterministic, immutable and thread-safe. After Miranda et al., "Random slicing", DOI 10.1145/2632230.
  */
 public final class TokenPlanner implements Planner {
 

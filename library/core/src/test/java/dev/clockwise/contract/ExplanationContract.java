@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Promise 12: an explanation tells the whole way, and it is the way that lookup took. */
+/** Promise 12: an explanation describes the whole way, and it is the way that lookup took. */
 public interface ExplanationContract extends PlacementSubject {
 
     @Test

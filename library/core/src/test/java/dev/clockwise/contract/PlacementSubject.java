@@ -63,7 +63,7 @@ public interface PlacementSubject {
      * Checks a promise on seeded random inputs: that no input breaches it, or, for a placement that cannot keep it,
      * that some do, so that no placement is excused for nothing.
      *
-     * @param breaches tells what contradicts the promise for a random input
+     * @param breaches reports what contradicts the promise for a random input
      */
     default void checkPromise(
             Promise promise, String claim, int cases, Function<SplittableRandom, List<String>> breaches) {

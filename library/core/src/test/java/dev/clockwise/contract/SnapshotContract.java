@@ -29,7 +29,7 @@ public interface SnapshotContract extends PlacementSubject {
         }
     }
 
-    /** What a reader was told. */
+    /** What a reader was reported. */
     record Answer(long epoch, int key, String owner, List<String> list) {}
 
     @Test

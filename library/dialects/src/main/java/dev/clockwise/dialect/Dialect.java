@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * The rule by which another system places keys, under the name that its users know it by, with its parameters.
  *
- * <p>Immutable and safe for any thread.
+ * <p>Immutable and thread-safe.
  *
  * @param name the name that documents use, such as {@code twemproxy-ketama}
  * @param system the system, and which versions of it where that matters

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * All dialects, and the rules that are not offered, with the reason. {@linkplain dev.clockwise.dialect The package}
- * tells how to add a dialect.
+ * describes how to add a dialect.
  */
 public final class Dialects {
 

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells by how much two topologies differ: exactly where they share the space, else by keys. Not safe for several
- * threads.
+ * Reports by how much two topologies differ: exactly where they share the space, else by keys. Not thread-safe.
  */
 final class Comparison {
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Why two topologies disagree. It tries one change at a time: of the nodes, of a dialect's parameters, of a rule's parts.
  *
  * <p>A change is a cause if it removes at least half of the difference. The difference is exact where both sides have
- * one key hash. Elsewhere keys are counted. Immutable and safe for any thread.
+ * one key hash. Elsewhere keys are counted. Immutable and thread-safe.
  *
  * @param causes the changes that explain the difference; each builds on those before it
  * @param setting a parameter of a dialect that has the same effect as the only cause
@@ -136,7 +136,7 @@ public record Diagnosis(
         }
     }
 
-    /** The search. Not safe for several threads. */
+    /** The search. Not thread-safe. */
     private static final class Search {
         private final Comparison comparison;
         private Topology left;

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Changes of the nodes on the left, each towards what the nodes on the right have. Not safe for several threads. */
+/** Changes of the nodes on the left, each towards what the nodes on the right have. Not thread-safe. */
 final class NodeChanges {
 
     /** The attribute that holds the server as another system spells it. */

@@ -15,9 +15,9 @@ import java.util.Set;
  * Which node of one topology is which of another: the one of the same id, or else the one that is the same server,
  * however it is spelled.
  *
- * <p>A server is told by a node's id, address and the attributes {@code server}, {@code name} and {@code socket},
+ * <p>A server is identified by a node's id, address and the attributes {@code server}, {@code name} and {@code socket},
  * without a scheme before it, without the port 11211 and without regard to case. Spellings that two nodes of a topology
- * share tell nothing. Immutable and safe for any thread.
+ * share report nothing. Immutable and thread-safe.
  */
 public final class NodeMatch {
 
@@ -33,11 +33,11 @@ public final class NodeMatch {
      *
      * @param matched the node of the topology matched with
      * @param other the node of the other one
-     * @param by what tells that they are the same: {@code id}, {@code address} or the name of an attribute
+     * @param by what reports that they are the same: {@code id}, {@code address} or the name of an attribute
      */
     public record Pair(Node matched, Node other, String by) {
 
-        /** Whether the ids are not the same, and the address of one of them told. */
+        /** Whether the ids are not the same, and the address of one of them reported. */
         public boolean isByAddress() {
             return by.equals(ADDRESS);
         }

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Collects changes of the left side that make a topology; those that make none are left out. Not safe for several
- * threads.
+ * Collects changes of the left side that make a topology; those that make none are left out. Not thread-safe.
  */
 final class PossibleChanges {
 

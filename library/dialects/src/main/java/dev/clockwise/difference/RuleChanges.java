@@ -18,12 +18,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Changes of a part of the rule on the left, each towards what the rule on the right says. Not safe for several
- * threads.
+ * Changes of a part of the rule on the left, each towards what the rule on the right says. Not thread-safe.
  */
 final class RuleChanges {
 
-    /** The part of a hash's name that tells how it reads bytes. */
+    /** The part of a hash's name that describes how it reads bytes. */
     private static final Pattern READING = Pattern.compile("_(unsigned|signed|utf16|code_point_low_bytes)");
 
     /** In the names of hashes that read a key as text. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AdoptionTest {
 
     static Stream<Recorded> cases() {
-        // The first of each dialect with other parameters; more would tell nothing new.
+        // The first of each dialect with other parameters; more would report nothing new.
         Set<String> seen = new HashSet<>();
         return RecordedOwnersTest.cases()
                 .filter(recorded -> seen.add(recorded.dialect() + recorded.parameters()))

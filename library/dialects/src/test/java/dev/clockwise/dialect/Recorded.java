@@ -29,7 +29,7 @@ import java.util.zip.GZIPInputStream;
  * by {@code from}, the program, its version and how it was asked; {@code keys}, the {@linkplain RequestKeys keys} where
  * they are others; {@code node ID NAME=VALUE …}, one a node, in the order of the program's list; and ends with
  * {@code owners} and a number a key, that of the node in this list, or {@code -} where the key was not asked. Several
- * owners of one key are joined by plus signs; # begins the number of a key where the program told that alone. Instead
+ * owners of one key are joined by plus signs; # begins the number of a key where the program reported that alone. Instead
  * of lines of nodes there may be {@code nodes COUNT NAME}, for n0, n1 and so on, each with its number under that name.
  * The names {@code slots} and {@code tokens} stand for points. Blanks in names and values are written %20, percent
  * signs %25.

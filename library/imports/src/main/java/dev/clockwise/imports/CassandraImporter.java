@@ -27,7 +27,7 @@ final class CassandraImporter {
 
     private static final BigInteger MOST = BigInteger.ONE.shiftLeft(127);
 
-    /** A node of a ring, as its rows tell it. */
+    /** A node of a ring, as its rows report it. */
     private record Member(Word address, String rack, Map<BigInteger, Word> tokens) {}
 
     private CassandraImporter() {}
@@ -139,7 +139,7 @@ final class CassandraImporter {
         }
     }
 
-    /** Places the nodes of each data centre; the tokens of all tell the partitioner. */
+    /** Places the nodes of each data centre; the tokens of all report the partitioner. */
     private static void end(Map<Pool, Map<String, Member>> centres) {
         centres.values().forEach(members -> members.values().removeIf(member -> member.tokens.isEmpty()));
         boolean negative = anyToken(centres, token -> token.signum() < 0);
@@ -167,7 +167,7 @@ final class CassandraImporter {
                         "the racks "
                                 + Wording.list(
                                         racks.stream().map(Wording::brief).toList(), 8)
-                                + " became zones, but the output does not tell the strategy: up to "
+                                + " became zones, but the output does not report the strategy: up to "
                                 + (racks.size() + 1)
                                 + " copies lie where NetworkTopologyStrategy puts them; for SimpleStrategy, remove the zones");
             }

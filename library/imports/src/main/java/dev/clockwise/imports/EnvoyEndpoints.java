@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints of a cluster of Envoy. Not safe for several threads. */
+/** The endpoints of a cluster of Envoy. Not thread-safe. */
 final class EnvoyEndpoints {
 
     private static final Pattern IP = Pattern.compile("[0-9.]+");

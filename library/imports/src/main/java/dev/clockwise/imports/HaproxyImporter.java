@@ -202,7 +202,7 @@ final class HaproxyImporter {
             }
         }
 
-        /** Tells of a setting of this section that stands above another of its kind. */
+        /** Reports a setting of this section that stands above another of its kind. */
         private void override(Word setting) {
             Word before = given.put(setting.text(), setting);
             if (before != null) {

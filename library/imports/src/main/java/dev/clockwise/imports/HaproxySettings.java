@@ -10,8 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a section of HAProxy says of placement; a section begins with what its defaults say. Not safe for several
- * threads.
+ * What a section of HAProxy says of placement; a section begins with what its defaults say. Not thread-safe.
  */
 final class HaproxySettings {
 
@@ -82,7 +81,7 @@ final class HaproxySettings {
         lines.add(line);
     }
 
-    /** Tells a pool all that was left out. */
+    /** Reports a pool all that was left out. */
     void tellOfLeftOut(Pool pool) {
         leftOut.forEach(telling -> telling.accept(pool));
         lines.forEach(line -> HaproxyKeywords.tell(pool, line, balance));

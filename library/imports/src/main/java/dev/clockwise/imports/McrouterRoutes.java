@@ -15,8 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of mcrouter, as far as they say by which hash a pool gives its servers keys. Not safe for several
- * threads.
+ * The routes of mcrouter, as far as they say by which hash a pool gives its servers keys. Not thread-safe.
  */
 final class McrouterRoutes {
 

@@ -273,7 +273,7 @@ final class NginxImporter {
         pool.node(server.place(), down ? node.withWeight(0).withAttribute("down", Long.toString(weighs)) : node);
     }
 
-    /** Tells where DNS, and not the file, decides which servers there are. */
+    /** Reports where DNS, and not the file, decides which servers there are. */
     private static void tellOfDns(Pool pool, Word server, Set<String> options, boolean consistent) {
         String name = Wording.quoted(server.text());
         if (options.contains("service")) {

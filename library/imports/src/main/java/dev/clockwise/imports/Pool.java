@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of servers in a configuration, and the rule that gives them their keys. Not safe for several threads.
+ * A group of servers in a configuration, and the rule that gives them their keys. Not thread-safe.
  */
 public final class Pool {
 

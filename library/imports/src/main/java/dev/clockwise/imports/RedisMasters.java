@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Puts the masters of a Redis Cluster and their slots together. Not safe for several threads. */
+/** Puts the masters of a Redis Cluster and their slots together. Not thread-safe. */
 final class RedisMasters {
 
     static final int SLOTS = SlotTableRule.REDIS_CLUSTER.slots();

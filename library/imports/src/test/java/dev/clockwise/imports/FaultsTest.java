@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What cannot be read is told in one line, with the place, what was expected and what was found. */
+/** What cannot be read is reported in one line, with the place, what was expected and what was found. */
 @Tag("long")
 class FaultsTest {
 

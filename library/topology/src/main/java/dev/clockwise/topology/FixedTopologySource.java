@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The source of a topology that no file has, so that nothing changes it. Safe for any thread. */
+/** The source of a topology that no file has, so that nothing changes it. Thread-safe. */
 public final class FixedTopologySource implements TopologySource {
 
     private final TopologyFeed feed;

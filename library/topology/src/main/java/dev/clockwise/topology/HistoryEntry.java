@@ -8,7 +8,7 @@ import java.util.Optional;
  * One version that a store has held. Immutable.
  *
  * @param when by the clock of the publisher; empty if the document was written by hand
- * @param who user and host, as the publisher tells them
+ * @param who user and host, as the publisher reports them
  * @param command what published it, on one line and without passwords
  * @param revision the whole document
  */

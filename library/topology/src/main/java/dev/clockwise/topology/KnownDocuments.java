@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes documents, checks that they read the same, and remembers the last two. So the hold and the switch of a move
- * are parsed before any client waits for them. Not safe for several threads.
+ * are parsed before any client waits for them. Not thread-safe.
  */
 final class KnownDocuments {
 

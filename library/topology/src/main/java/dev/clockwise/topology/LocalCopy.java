@@ -68,7 +68,7 @@ final class LocalCopy {
             }
         } catch (IOException | DocumentException e) {
             LOG.warn(
-                    "version {} has no local copy, so do not restart while the store is away ({}): make {} writable",
+                    "version {} has no local copy, so do not restart while the store is unreachable ({}): make {} writable",
                     version,
                     e.getMessage(),
                     folder);

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topology in any {@link Store}. It reads when the store tells of a change, and tries again while that fails.
+ * The topology in any {@link Store}. It reads when the store reports a change, and tries again while that fails.
  *
- * <p>Safe for any thread. Listeners are told, and stages complete, on threads of the scheduler. Neither may wait there for
+ * <p>Thread-safe. Listeners are informed, and stages complete, on threads of the scheduler. Neither may wait there for
  * a stage of this source.
  */
 public final class StoreSource implements TopologySource {
@@ -90,7 +90,7 @@ public final class StoreSource implements TopologySource {
         return new Builder(store);
     }
 
-    /** Options of a source. Not safe for several threads. */
+    /** Options of a source. Not thread-safe. */
     public static final class Builder {
         private final Store store;
         private @Nullable Scheduler scheduler;
@@ -164,7 +164,7 @@ public final class StoreSource implements TopologySource {
      *
      * @param overCorrupt whether content that is no topology document may be replaced
      * @throws VersionConflictException if the store has a topology
-     * @throws DocumentException if the store is away, or its content is corrupt and must stay
+     * @throws DocumentException if the store is unreachable, or its content is corrupt and must stay
      */
     public static Revision create(Store store, Revision first, String command, boolean overCorrupt) {
         requireActiveNode(first.topology());
@@ -266,7 +266,7 @@ public final class StoreSource implements TopologySource {
         }
     }
 
-    /** Reads the store on this thread, and tells the listeners. Gives whether the store holds the current revision. */
+    /** Reads the store on this thread, and notifies the listeners. Returns whether the store holds the current revision. */
     public boolean refresh() {
         if (closed) {
             return false;
@@ -484,7 +484,7 @@ public final class StoreSource implements TopologySource {
         }
     }
 
-    /** Runs work by the scheduler. Listeners are told before its stage completes. */
+    /** Runs work by the scheduler. Listeners are informed before its stage completes. */
     private CompletionStage<Revision> later(Supplier<Revision> work) {
         CompletableFuture<Revision> done = new CompletableFuture<>();
         waiting.add(done);

@@ -19,7 +19,7 @@ public final class Stores {
     }
 
     /**
-     * The store of that name, which the caller closes. Its servers may be away.
+     * The store of that name, which the caller closes. Its servers may be unreachable.
      *
      * @throws IllegalArgumentException if the name is wrong
      */

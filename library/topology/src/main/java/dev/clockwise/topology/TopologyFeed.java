@@ -16,18 +16,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What every {@link TopologySource} does with the topologies that it finds: keeps the last good one, lets no version run
- * back, and tells the listeners.
+ * back, and notifies the listeners.
  *
- * <p>Safe for any thread. Finding ({@link #adopt}, {@link #fail}) and telling ({@link #tell}) are two steps, so that a
- * source finds within its own locks and tells outside them. Listeners are told by one thread at a time; one that is
+ * <p>Thread-safe. Finding ({@link #adopt}, {@link #fail}) and reporting ({@link #tell}) are two steps, so that a
+ * source finds within its own locks and reports outside them. Listeners are informed by one thread at a time; one that is
  * slow delays the others but piles nothing up, as each hears of the latest state only.
  */
 public final class TopologyFeed implements AutoCloseable {
 
     /*
-     * A listener's progress is the state that it was told last. Whoever changes the state raises `pending`; the one who
-     * raised it from zero tells all listeners whatever they have not heard, until `pending` has not moved meanwhile. So
-     * telling needs no lock and no queue, and a change made by a listener is told by the loop that called it.
+     * A listener's progress is the state that it was reported last. Whoever changes the state raises `pending`; the one who
+     * raised it from zero notifies all listeners whatever they have not heard, until `pending` has not moved meanwhile. So
+     * reporting needs no lock and no queue, and a change made by a listener is informed by the loop that called it.
      */
 
     private static final Logger LOG = LoggerFactory.getLogger(TopologyFeed.class);
@@ -110,7 +110,7 @@ public final class TopologyFeed implements AutoCloseable {
         state = new State(same ? current : found, remaining == null ? null : state.problem);
     }
 
-    /** Whoever has only ever written an epoch is told about the epoch. */
+    /** Whoever has only ever written an epoch is reported about the epoch. */
     private DocumentException refused(Revision current, Revision found) {
         boolean onlyEpochs = current.version() == current.topology().epoch()
                 && found.version() == found.topology().epoch();
@@ -126,10 +126,10 @@ public final class TopologyFeed implements AutoCloseable {
         String remedy = current.version() == Long.MAX_VALUE
                 ? "no higher " + field + " exists, so " + Wording.startLower(field)
                 : (onlyEpochs ? "set it to " : "write version: ") + (current.version() + 1) + " or more";
-        return new DocumentException(name, problem + ": " + remedy); // what stays in use is told of all problems
+        return new DocumentException(name, problem + ": " + remedy); // what stays in use is notified of all problems
     }
 
-    /** Notes that an update failed; the current revision stays. A problem that lasts is logged and told once. */
+    /** Notes that an update failed; the current revision stays. A problem that lasts is logged and reported once. */
     public synchronized void fail(RuntimeException problem) {
         String message = String.valueOf(problem.getMessage());
         if (logged.size() == MOST_LOGGED) {
@@ -143,7 +143,7 @@ public final class TopologyFeed implements AutoCloseable {
         }
     }
 
-    /** Tells every listener what it has not heard, unless another call is doing so and will. Call it outside locks. */
+    /** Informs every listener what it has not heard, unless another call is doing so and will. Call it outside locks. */
     public void tell() {
         if (pending.getAndIncrement() > 0) {
             return;
@@ -181,7 +181,7 @@ public final class TopologyFeed implements AutoCloseable {
         try {
             call.accept(told.listener);
         } catch (Throwable e) {
-            // Even an Error: if it came through here, nobody would be told anything any more.
+            // Even an Error: if it came through here, nobody would be informed anything any more.
             LOG.error("a topology listener failed, the others go on", e);
         }
     }

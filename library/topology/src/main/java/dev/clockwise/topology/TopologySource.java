@@ -10,11 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The one place that tells all routers which topology holds, and through which it is changed.
+ * The one place that informs all routers which topology holds, and through which it is changed.
  *
  * <p>Versions never run back: a source adopts a topology only when its version is above that of the one it holds. An update
- * that cannot be read, or breaks this rule, is reported to listeners and the last good topology stays. Safe for any
- * thread.
+ * that cannot be read, or breaks this rule, is reported to listeners and the last good topology stays. Thread-safe.
  */
 public interface TopologySource extends AutoCloseable {
 
@@ -37,26 +36,26 @@ public interface TopologySource extends AutoCloseable {
     }
 
     /**
-     * Hears of changes. A source tells its listeners one after the other; what one of them throws is logged and
+     * Hears of changes. A source informs its listeners one after the other; what one of them throws is logged and
      * disturbs neither the source nor the others. A listener may call its source.
      */
     @FunctionalInterface
     interface Listener {
 
         /**
-         * A topology holds from now on. Versions rise from call to call; one that was replaced before it could be told is
+         * A topology holds from now on. Versions rise from call to call; one that was replaced before it could be reported is
          * left out.
          */
         void onRevision(Revision revision);
 
         /**
-         * An update failed, and the topology told last still holds. A {@link StoreException} means that the store is away.
+         * An update failed, and the topology reported last still holds. A {@link StoreException} means that the store is unreachable.
          * Does nothing by default; sources log it as well.
          */
         default void onError(RuntimeException problem) {}
 
         /**
-         * What is there is the topology told last again, after an update that failed. Does nothing by default; sources
+         * What is there is the topology reported last again, after an update that failed. Does nothing by default; sources
          * log it as well.
          */
         default void onRecovery() {}
@@ -68,7 +67,7 @@ public interface TopologySource extends AutoCloseable {
     /** What messages call this source. It holds no secret. */
     String name();
 
-    /** Asks the store itself, after this call. The stage fails if the store is away or its document is refused. */
+    /** Asks the store itself, after this call. The stage fails if the store is unreachable or its document is refused. */
     CompletionStage<Revision> read();
 
     /**
@@ -98,15 +97,15 @@ public interface TopologySource extends AutoCloseable {
     /**
      * The entries from one version to another, both included. Waits for the store.
      *
-     * @throws StoreException if the store is away
+     * @throws StoreException if the store is unreachable
      */
     List<HistoryEntry> history(long first, long last);
 
     /**
-     * Tells the listener the current topology, then each that follows it, until the subscription or the source is
+     * Informs the listener the current topology, then each that follows it, until the subscription or the source is
      * closed.
      *
-     * <p>The first call comes at once where no other listener is being told, else soon after, on that thread.
+     * <p>The first call comes at once where no other listener is being informed, else soon after, on that thread.
      */
     Subscription watch(Listener listener);
 
@@ -132,7 +131,7 @@ public interface TopologySource extends AutoCloseable {
      * </ul>
      *
      * @param next mostly {@code current().then(topology)}
-     * @param command what the history tells as the cause; passwords in it are left out
+     * @param command what the history reports as the cause; passwords in it are left out
      */
     CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode);
 

@@ -41,7 +41,7 @@ public final class VersionConflictException extends RuntimeException {
         return actual;
     }
 
-    /** What was published after the expected version, oldest first, as far as the history tells it. */
+    /** What was published after the expected version, oldest first, as far as the history reports it. */
     public List<HistoryEntry> since() {
         return since;
     }

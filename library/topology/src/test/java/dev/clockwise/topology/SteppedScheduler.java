@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scheduler whose time stands still until a test moves it; steps run on the thread that does. Safe for any thread.
+ * A scheduler whose time stands still until a test moves it; steps run on the thread that does. Thread-safe.
  */
 public final class SteppedScheduler implements Scheduler {
 

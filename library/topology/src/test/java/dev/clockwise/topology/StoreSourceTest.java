@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a source does when its store is away, wiped or corrupt. */
+/** What a source does when its store is unreachable, wiped or corrupt. */
 class StoreSourceTest {
 
     private final SteppedScheduler scheduler = new SteppedScheduler();

@@ -55,7 +55,7 @@ public abstract class TopologySourceContract {
         opened.forEach(TopologySource::close);
     }
 
-    /** A topology of that epoch whose nodes tell which. */
+    /** A topology of that epoch whose nodes report which. */
     protected static Revision at(long epoch) {
         return Revision.of(Topology.of(Node.of("a"), Node.of("b").withAddress("host:" + epoch))
                 .withEpoch(epoch));

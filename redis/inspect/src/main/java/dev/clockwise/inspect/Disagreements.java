@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Compares the nameplates at a node, and tells once of each router that places keys otherwise. Used in one event loop. */
+/** Compares the presence records at a node, and reports once of each router that places keys otherwise. Used in one event loop. */
 final class Disagreements {
     /** Routers take a change at different moments. After so many seconds it is a fault. */
     static final int LONG_SECONDS = 30;
@@ -27,7 +27,7 @@ final class Disagreements {
         this.log = log;
     }
 
-    /** Looks at all plates of one node, this router's among them. */
+    /** Looks at all presence records of one node, this router's among them. */
     void look(Node node, List<Presence> all, long second) {
         List<Presence> plates = all.stream()
                 .filter(plate -> !plate.serves().equals(Presence.UNTOLD)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks for {@link OldValues} just before a router adopts a topology, and logs them. Safe for any thread. */
+/** Looks for {@link OldValues} just before a router adopts a topology, and logs them. Thread-safe. */
 public final class OldValueWatch {
     private static final Logger LOG = LoggerFactory.getLogger(OldValueWatch.class);
 

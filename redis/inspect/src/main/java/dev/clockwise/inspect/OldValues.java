@@ -84,7 +84,7 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
                     try (BlockingNodeClient visit = new BlockingNodeClient(nodes, node, left)) {
                         sample(visit, samples);
                     } catch (MoveException ignored) {
-                        // What was seen until now counts. A node without a sample is told as unchecked.
+                        // What was seen until now counts. A node without a sample is reported as unchecked.
                     }
                 }
             });

@@ -31,7 +31,7 @@ public record Presence(
         @Nullable Boolean writesStore) {
     public static final String CHANGING = "changing";
 
-    /** The router is connected, but it shows no plate. */
+    /** The router is connected, but it shows no presence record. */
     public static final String UNTOLD = "";
 
     private static final Pattern NAME = Pattern.compile(

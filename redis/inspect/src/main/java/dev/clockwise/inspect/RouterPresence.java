@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shows at each node what a router serves there, so that an audit deletes nothing by another topology. It costs one
- * idle connection to each node. It also reads the plates of other routers, and logs {@link Disagreements}.
+ * idle connection to each node. It also reads the presence records of other routers, and logs {@link Disagreements}.
  * Its state lives in one event loop.
  */
 public final class RouterPresence implements AutoCloseable {
@@ -68,7 +68,7 @@ public final class RouterPresence implements AutoCloseable {
         latest = router.revision();
     }
 
-    /** Begins to show them. Each second, plates are replaced whose connections broke. Call it once. */
+    /** Begins to show them. Each second, presence records are replaced whose connections broke. Call it once. */
     public void start() {
         start(Duration.ofSeconds(1));
     }
@@ -116,7 +116,7 @@ public final class RouterPresence implements AutoCloseable {
     }
 
     private void refresh() {
-        CompletableFuture<?> unused = show(); // a plate that is missing only keeps an audit from removing
+        CompletableFuture<?> unused = show(); // a presence record that is missing only keeps an audit from removing
     }
 
     private CompletableFuture<?> show() {

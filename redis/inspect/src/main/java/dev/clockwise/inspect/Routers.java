@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routers that are connected to the nodes of a topology. The names of their connections tell it, so none has to register.
+ * The routers that are connected to the nodes of a topology. The names of their connections report it, so none has to register.
  *
  * @param seen in the order of their names
  * @param answered so many nodes listed their connections
@@ -31,7 +31,7 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
 
     /** How a router stands to the document. Where its connections disagree, the later constant wins. */
     public enum State {
-        /** It does not tell what it serves. */
+        /** It does not report what it serves. */
         UNTOLD,
         /** It serves this version. */
         CURRENT,
@@ -52,7 +52,7 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
      * @param host its address, as a node sees it
      * @param since when its oldest connection was opened
      * @param nodes it is connected to so many nodes
-     * @param version the lowest that it tells; null if it tells none
+     * @param version the lowest that it reports; null if it reports none
      * @param state how it stands to the document
      * @param writesStore whether it may publish a topology; null if that is unknown */
     public record Seen(
@@ -107,7 +107,7 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
 
     /** The routers in a node's reply to {@code CLIENT LIST}, by their names. */
     public static Map<String, Seen> in(String clients, Node node, Revision revision) {
-        // A router without a plate tells its version by its newest connection.
+        // A router without a presence record reports its version by its newest connection.
         Map<String, Presence> byRouter = new HashMap<>();
         Presence.in(clients).forEach(plate -> byRouter.put(plate.router(), plate));
         Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Routers that place keys differently are told in the log. */
+/** Routers that place keys differently are reported in the log. */
 class DisagreementsTest {
     private final List<String> log = new CopyOnWriteArrayList<>();
 

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /**
  * A real Redis server on 127.0.0.1, with a private folder and without persistence. It runs {@link RedisBinary#chosen()}.
  *
- * <p>The process and its folder go at {@link #close}, or when this JVM ends in any way. Safe for use by several threads.
+ * <p>The process and its folder go at {@link #close}, or when this JVM ends in any way. Thread-safe.
  */
 public final class LocalRedis implements AutoCloseable {
     /** The address at which every local server listens. */
@@ -31,7 +31,7 @@ public final class LocalRedis implements AutoCloseable {
     private static final int START_SECONDS = 30;
     private static final int LOG_LINES = 4;
 
-    /* The log tells that this very process listens, also with a password or TLS. Each line begins with the process id. */
+    /* The log reports that this very process listens, also with a password or TLS. Each line begins with the process id. */
     private static final Pattern READY = Pattern.compile("^(\\d+):.* Ready to accept connections");
 
     /** With these commands, any user of this machine could run code as our user. Redis 7 forbids that by itself. */

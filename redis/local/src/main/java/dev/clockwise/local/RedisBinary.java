@@ -143,7 +143,7 @@ public record RedisBinary(Path path, String product, String version) {
         Process process = builder.start();
         try {
             if (!process.waitFor(30, TimeUnit.SECONDS)) {
-                throw new IOException(file + " did not tell its version within 30 s");
+                throw new IOException(file + " did not report its version within 30 s");
             }
             String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             Matcher found = VERSION.matcher(said);

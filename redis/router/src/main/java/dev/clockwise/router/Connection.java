@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A connection of one's own within a router, for commands that leave something behind for the next ones, or wait: MULTI and
- * WATCH, SELECT, CLIENT, BLPOP. Its commands are carried out in their order. Safe for any thread; those who share one must
+ * WATCH, SELECT, CLIENT, BLPOP. Its commands are carried out in their order. Thread-safe; those who share one must
  * agree on its transactions.
  */
 public final class Connection implements AutoCloseable {

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of this program and their replies, in order: the other end of a session. Safe for any thread; what it holds is
+ * Requests of this program and their replies, in order: the other end of a session. Thread-safe; what it holds is
  * used in the session's event loop.
  *
  * <p>At most {@value #MOST_WAITING} requests have no reply; more are refused at once.
@@ -149,7 +149,7 @@ final class ProgramClient {
         return new CommandException("CLOSED the connection was closed: nothing was sent");
     }
 
-    /** Gives the session as many requests as it wants. */
+    /** Returns the session as many requests as it wants. */
     private void give() {
         if (giving) {
             return;

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The router within a program: sends each command to the node that owns its key, by the topology that a source tells, over
+ * The router within a program: sends each command to the node that owns its key, by the topology that a source reports, over
  * connections that all callers share.
  *
  * <pre>{@code
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Cancelling one keeps the command from being sent if it was not yet, and drops its reply otherwise. Commands of one thread
  * for one key are carried out in their order.
  *
- * <p>Safe for any thread. At most 65,536 commands have no reply; more fail at once with {@code OVERLOADED}. One router is
+ * <p>Thread-safe. At most 65,536 commands have no reply; more fail at once with {@code OVERLOADED}. One router is
  * one thread, which carries some hundred thousand commands a second: where that is too little, use several.
  */
 public final class Router implements AutoCloseable {

@@ -1,5 +1,5 @@
 /**
- * The router. {@link dev.clockwise.router.Router} is its door for Java programs; module {@code server} puts it on a port.
+ * The router. {@link dev.clockwise.router.Router} is its entry point for Java programs; module {@code server} puts it on a port.
  *
  * <p>Each package knows only those before it: {@code node} (one connection), {@code fleet} (all nodes, the topology),
  * {@code client} (order of replies), {@code protocol} (RESP towards nodes), {@code route} (who serves a key),

@@ -5,8 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a listener cannot have its address: in the words of the system, with what to do about it. Immutable, so safe for any
- * thread.
+ * Why a listener cannot have its address: in the words of the system, with what to do about it. Immutable, so thread-safe.
  */
 public final class ListenRefusal {
 
@@ -30,7 +29,7 @@ public final class ListenRefusal {
     private final Kind kind;
 
     /**
-     * The refusal that an exception tells.
+     * The refusal that an exception reports.
      *
      * @param address where it was to listen
      * @param cause what binding failed with, whose message may have words of a library around those of the system

@@ -15,7 +15,7 @@ public final class NodeTrust {
      * By those of a file, and no others.
      *
      * @param authorities certificates in PEM
-     * @throws IOException if the file cannot be read, or holds none; told in one line
+     * @throws IOException if the file cannot be read, or holds none; reported in one line
      */
     public static SslContext in(Path authorities) throws IOException {
         try {

@@ -28,8 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens for clients that speak RESP, and sends each of their commands to the node that owns its key. Safe for any
- * thread.
+ * Listens for clients that speak RESP, and sends each of their commands to the node that owns its key. Thread-safe.
  */
 public final class RedisListener implements AutoCloseable {
 

@@ -16,8 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * Serves the clusters of a server document, each by a listener and a router of its own, all by the same threads. Safe for
- * any thread.
+ * Serves the clusters of a server document, each by a listener and a router of its own, all by the same threads. Thread-safe.
  */
 public final class Server implements AutoCloseable {
 

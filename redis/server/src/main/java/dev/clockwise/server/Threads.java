@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The threads of a server, which all its listeners share. Safe for any thread.
+ * The threads of a server, which all its listeners share. Thread-safe.
  *
  * @param loops what serves clients and nodes
  * @param background what takes long

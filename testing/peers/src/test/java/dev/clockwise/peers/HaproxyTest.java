@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Debian's HAProxy 2.6, which tells the name of the server that it chose. */
+/** Debian's HAProxy 2.6, which reports the name of the server that it chose. */
 @Timeout(300)
 @Tag("long")
 class HaproxyTest {

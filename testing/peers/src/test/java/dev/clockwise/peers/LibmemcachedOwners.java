@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** A program around libmemcached that tells owners: {@code libmemcached-owners.c}, compiled for the test. */
+/** A program around libmemcached that reports owners: {@code libmemcached-owners.c}, compiled for the test. */
 final class LibmemcachedOwners {
 
     private static final String SOURCE = "libmemcached-owners.c";

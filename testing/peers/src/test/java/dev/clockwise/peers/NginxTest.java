@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Debian's nginx, which is the servers behind it, too: each tells its address. */
+/** Debian's nginx, which is the servers behind it, too: each reports its address. */
 @Timeout(300)
 @Tag("long")
 class NginxTest {

@@ -41,7 +41,7 @@ record Server(Node node, String host, int port) {
         return new Server(node.withPoints(points), host, port);
     }
 
-    /** How Java's socket address came to be, which its text tells. */
+    /** How Java's socket address came to be, which its text reports. */
     enum Resolution {
         /** From a name: {@code host/10.0.0.1:11211}. */
         NAMED,

@@ -38,7 +38,7 @@ public interface Ensemble extends AutoCloseable {
     /** Starts a killed member again. It may not serve yet. */
     void restart(int member) throws Exception;
 
-    /** Waits until a member leads, and tells which. */
+    /** Waits until a member leads, and reports which. */
     int leader() throws Exception;
 
     /** Forgets what a watch needs to go on: ZooKeeper expires all sessions, and etcd compacts. */

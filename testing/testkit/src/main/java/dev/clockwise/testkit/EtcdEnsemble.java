@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Real etcd processes. Where the program is missing, the test is skipped or fails, as {@link Peer#require} tells. */
+/** Real etcd processes. Where the program is missing, the test is skipped or fails, as {@link Peer#require} reports. */
 public final class EtcdEnsemble implements Ensemble {
 
     private final HttpClient http =

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * What a {@link FaultProxy} does to the bytes that pass through it.
  *
- * <p>Immutable, so safe for use by several threads.
+ * <p>Immutable, so thread-safe.
  */
 public final class Fault {
 
@@ -24,7 +24,7 @@ public final class Fault {
     /** Requests pass and are carried out; their replies are thrown away. */
     public static final Fault MUTE = new Fault(Kind.MUTE, 0, 0, new byte[0]);
 
-    /** The client is told that there will be no more replies; its requests pass, and their replies are thrown away. */
+    /** The client is informed that there will be no more replies; its requests pass, and their replies are thrown away. */
     public static final Fault HALF_CLOSED = new Fault(Kind.HALF_CLOSED, 0, 0, new byte[0]);
 
     /** What is done. */

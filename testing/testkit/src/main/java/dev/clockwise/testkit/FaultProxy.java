@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * changed at any time.
  *
  * <p>It listens on the loopback address at a free port, which it keeps while it refuses connections: nobody else gets
- * it. One thread moves all bytes. Safe for use by several threads.
+ * it. One thread moves all bytes. Thread-safe.
  */
 public final class FaultProxy implements AutoCloseable {
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Assumptions;
  * <p>A test whose peer is missing is skipped, unless peers are required, by the system property
  * {@code clockwise.peers=required} or the environment variable {@code CLOCKWISE_PEERS=required}: then it fails.
  *
- * <p>Immutable, so safe for use by several threads.
+ * <p>Immutable, so thread-safe.
  */
 public final class Peer {
     /* Servers live in sbin, which the PATH of an ordinary user often leaves out. */

@@ -16,8 +16,7 @@ import org.opentest4j.TestAbortedException;
  * <p>Two system properties change which: {@code clockwise.seed} (a decimal long) makes every property begin with the
  * case of that seed, which replays a failure; {@code clockwise.cases} (1 or more) multiplies the number of cases.
  *
- * <p>The cases of a property run one after another in the calling thread. The methods are safe for use by several
- * threads.
+ * <p>The cases of a property run one after another in the calling thread. The methods are thread-safe.
  */
 public final class Property {
     static final String SEED = "clockwise.seed";
@@ -64,7 +63,7 @@ public final class Property {
      * @param generator makes a list without null; its only source of chance must be the argument
      * @param test throws when the property does not hold for a list; must depend on the list alone, as it runs many
      *     times, and on any part of a generated list
-     * @throws AssertionError when a case fails, with the smallest failing list beside what {@link #check} tells
+     * @throws AssertionError when a case fails, with the smallest failing list beside what {@link #check} reports
      * @throws IllegalArgumentException as {@link #check} does
      */
     public static <T> void checkSequence(

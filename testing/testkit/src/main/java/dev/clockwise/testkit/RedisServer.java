@@ -14,8 +14,7 @@ import java.util.List;
 /**
  * A real Redis server of a test: a {@link LocalRedis} that may also be a node of a Redis Cluster.
  *
- * <p>No Redis needs to be installed. {@code CLOCKWISE_REDIS} picks the program, as {@link RedisBinary#chosen()} tells. Safe for
- * use by several threads.
+ * <p>No Redis needs to be installed. {@code CLOCKWISE_REDIS} picks the program, as {@link RedisBinary#chosen()} reports. Thread-safe.
  */
 public final class RedisServer implements AutoCloseable {
     private static final int ATTEMPTS = 5;

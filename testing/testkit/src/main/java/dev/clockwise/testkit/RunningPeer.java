@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A real server that runs for a test, with a directory of its own in which its log is.
  *
  * <p>It runs from {@link #start} to {@link #close}, and at the longest until this JVM exits, unless the JVM is killed.
- * Safe for use by several threads, once it runs.
+ * Thread-safe, once it runs.
  */
 public final class RunningPeer implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
@@ -47,7 +47,7 @@ public final class RunningPeer implements AutoCloseable {
     private @Nullable Process process;
 
     /**
-     * A peer that does not run yet; skips or fails the calling test where it is missing, as {@link Peer#require} tells.
+     * A peer that does not run yet; skips or fails the calling test where it is missing, as {@link Peer#require} reports.
      *
      * @param executable its name
      * @throws IOException when it cannot have a directory

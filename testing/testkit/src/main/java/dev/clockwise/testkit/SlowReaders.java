@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Connections to a Redis server on this machine that ask for much and read nothing, until they are closed. Not safe for
- * several threads.
+ * Connections to a Redis server on this machine that ask for much and read nothing, until they are closed. Not thread-safe.
  */
 public final class SlowReaders implements AutoCloseable {
 

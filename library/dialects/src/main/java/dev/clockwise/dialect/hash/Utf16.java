@@ -6,7 +6,7 @@ package dev.clockwise.dialect.hash;
  *
  * <p>The units are those of {@code new String(bytes, UTF_8)}: where the bytes are not UTF-8, each longest beginning of
  * a character, each surrogate and each other byte becomes U+FFFD. A thread keeps at most {@value #MAX_KEPT} units;
- * longer keys get a buffer of their own. Safe for any thread; the buffer is valid until the thread's next call.
+ * longer keys get a buffer of their own. Thread-safe; the buffer is valid until the thread's next call.
  */
 final class Utf16 {
 

@@ -3,7 +3,7 @@ package dev.clockwise.dialect.hash;
 import dev.clockwise.hash.HashFunction;
 import java.util.stream.IntStream;
 
-/** Variants of CRC, MD5 and FNV. Safe for any thread. */
+/** Variants of CRC, MD5 and FNV. Thread-safe. */
 final class Variants {
 
     static final int FNV_BASIS_32 = 0x811c9dc5;

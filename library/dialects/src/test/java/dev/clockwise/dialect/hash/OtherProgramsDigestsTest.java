@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Digests of 2,000 keys, 140 of them not ASCII, are what other programs made of the same keys. */
 class OtherProgramsDigestsTest {
 
-    /** What one program made of all keys, as {@code dialects/digests.tsv} tells it. */
+    /** What one program made of all keys, as {@code dialects/digests.tsv} reports it. */
     record Row(HashFunction function, String form, String program, String numbers) {
 
         private static Row of(String line) {

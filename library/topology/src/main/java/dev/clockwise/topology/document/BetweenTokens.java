@@ -75,7 +75,7 @@ final class BetweenTokens {
                 places.clear(start, cursor.moveTo(token.getEndMark().orElseThrow()));
             }
         } catch (MarkedYamlEngineException e) {
-            // The parser tells this fault. What follows it may be in a value.
+            // The parser reports this fault. What follows it may be in a value.
             places.clear(e.getProblemMark().map(cursor::moveTo).orElse(0), text.length());
         } catch (YamlEngineException | NumberFormatException e) {
             return text;

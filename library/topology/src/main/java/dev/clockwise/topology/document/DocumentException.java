@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document that cannot be read or written, told in one line: {@code name:line:column: what is wrong, the value, the
+ * A document that cannot be read or written, reported in one line: {@code name:line:column: what is wrong, the value, the
  * limit, the remedy}. Where no line is to blame (a missing file, say), the line and column are left out.
  *
  * <p>The message never holds a line break or a control character, whatever the document holds. Immutable.

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads files whose contents are documents, within {@link TopologyDocument#MAX_BYTES}. Safe for any thread. */
+/** Reads files whose contents are documents, within {@link TopologyDocument#MAX_BYTES}. Thread-safe. */
 public final class DocumentFile {
 
     private DocumentFile() {}
@@ -17,7 +17,7 @@ public final class DocumentFile {
     /**
      * The bytes of a file.
      *
-     * @throws DocumentException if it is missing, a directory, too large, or cannot be read; told in one line
+     * @throws DocumentException if it is missing, a directory, too large, or cannot be read; reported in one line
      */
     public static byte[] read(Path file) {
         String name = file.toString();
@@ -72,7 +72,7 @@ public final class DocumentFile {
             return "permission denied: check the rights of the file and its directory";
         }
         if (problem instanceof FileSystemLoopException) {
-            return "symbolic links form a loop: mend them";
+            return "symbolic links form a loop: fix them";
         }
         String reason = problem instanceof FileSystemException e ? e.getReason() : problem.getMessage();
         return reason == null ? problem.getClass().getSimpleName() : reason;

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the YAML or JSON of another system as a {@link Value}. It allows more than our own documents do. YAML may have
- * anchors, aliases, merge keys, tags and values of several lines. JSON may have comments and trailing commas. Safe for any thread.
+ * anchors, aliases, merge keys, tags and values of several lines. JSON may have comments and trailing commas. Thread-safe.
  */
 public final class ForeignDocument {
 

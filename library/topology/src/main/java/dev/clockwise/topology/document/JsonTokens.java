@@ -71,7 +71,7 @@ final class JsonTokens implements Tokens {
                     : ": " + JARGON.matcher(e.getOriginalMessage()).replaceAll("");
             String hint =
                     kind == DocumentKind.FOREIGN ? "" : " (a document that begins with { is read as JSON, not YAML)";
-            throw place(e.getLocation()).error("not valid JSON" + why + ": mend it here" + hint, e);
+            throw place(e.getLocation()).error("not valid JSON" + why + ": fix it here" + hint, e);
         }
     }
 

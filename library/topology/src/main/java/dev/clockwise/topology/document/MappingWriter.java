@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The fields of one mapping, spelled in a format, in the order in which they were added. Not safe for several threads.
+ * The fields of one mapping, spelled in a format, in the order in which they were added. Not thread-safe.
  */
 final class MappingWriter {
 

@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the options of a placement as {@link OptionReader} reads them. Not safe for several threads. */
+/** Writes the options of a placement as {@link OptionReader} reads them. Not thread-safe. */
 final class OptionWriter {
 
     private final DocumentFormat format;

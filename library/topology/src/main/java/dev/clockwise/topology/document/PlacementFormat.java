@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * How the placements of one type are spelled in a document: read and written by one class. {@link PlacementFormats}
- * lists them all. Immutable and safe for any thread.
+ * lists them all. Immutable and thread-safe.
  *
  * @param <R> the class of the rules that it reads
  */

@@ -3,7 +3,7 @@ package dev.clockwise.topology.document;
 import dev.clockwise.Position;
 import java.util.List;
 
-/** A field of a node in which it names its own points. Immutable and safe for any thread. */
+/** A field of a node in which it names its own points. Immutable and thread-safe. */
 interface PointField {
 
     /** The greatest number of points that one node names one by one. */

@@ -41,7 +41,7 @@ record PointListField(String name, String placement) implements PointField {
             try {
                 return Position.parse(scalar.text());
             } catch (IllegalArgumentException e) {
-                // Told below, with the name of the node.
+                // Reported below, with the name of the node.
             }
         }
         throw item.isNot(what, "integers from 0 to 2^128 - 1", ": write each as 12 or \"0xff\"");

@@ -7,7 +7,7 @@ import java.nio.file.Path;
  * Reads a document of Clockwise that is not a topology, such as the server document. It is as strict as the reader of
  * topologies and needs the same version in the field {@code clockwise}. No message shows a value that could be a secret.
  *
- * <p>All methods are safe for any thread. Reading takes O(bytes) time, and memory in proportion to the document.
+ * <p>All methods are thread-safe. Reading takes O(bytes) time, and memory in proportion to the document.
  */
 public final class SettingsDocument {
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the known word that a misspelled one was meant to be. Safe for any thread. */
+/** Finds the known word that a misspelled one was meant to be. Thread-safe. */
 public final class Spelling {
 
     private static final int LONGEST = 40;

@@ -4,7 +4,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The tokens of one document, well nested, of which {@link Token.Kind#END} is the last. Not safe for several threads.
+ * The tokens of one document, well nested, of which {@link Token.Kind#END} is the last. Not thread-safe.
  */
 interface Tokens {
 

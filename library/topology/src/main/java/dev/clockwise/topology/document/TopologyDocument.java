@@ -13,7 +13,7 @@ import java.util.Optional;
  * <p>Reading is strict: whatever is unknown, misspelled, doubled, ambiguous, out of range or cannot be placed is an
  * error that names the line. Reading what was written gives an equal topology, and writing that again the same bytes.
  *
- * <p>All methods are safe for any thread. Reading takes O(bytes) time, and memory in proportion to the document.
+ * <p>All methods are thread-safe. Reading takes O(bytes) time, and memory in proportion to the document.
  */
 public final class TopologyDocument {
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads parts of a document into memory, within limits on their depth and size, so that a document of many nodes is
- * never held as a tree whole. Not safe for several threads.
+ * never held as a tree whole. Not thread-safe.
  */
 final class ValueReader {
 

@@ -9,7 +9,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Who may do what with a file. Stateless, so safe for any thread. */
+/** Who may do what with a file. Stateless, so thread-safe. */
 public final class FileRights {
 
     private FileRights() {}

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tells, without reading it, that a file has changed. Links are followed.
+ * What reports, without reading it, that a file has changed. Links are followed.
  *
- * @param key what tells one file from another of the same name, such as the inode; null where the system has none
+ * @param key what distinguishes one file from another of the same name, such as the inode; null where the system has none
  * @param problem why there is no file to be seen; null where there is one
  */
 record FileStamp(
@@ -27,7 +27,7 @@ record FileStamp(
     /** The last six digits of the nanoseconds in the time of a whole file. Any write into the file ends this mark. */
     private static final int WHOLE = 314_159;
 
-    /** Tells readers that they need not wait for more bytes. A file system with coarse times loses the mark. */
+    /** Informs readers that they need not wait for more bytes. A file system with coarse times loses the mark. */
     static void markWhole(Path file) {
         try {
             Files.setLastModifiedTime(

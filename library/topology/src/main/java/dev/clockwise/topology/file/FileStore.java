@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A document in a file, for the processes of one host. Not for network file systems, whose locks and times cannot be
- * relied on. Safe for any thread.
+ * relied on. Thread-safe.
  *
- * <p>The file may be edited by hand, replaced, or mounted. A change is told when two looks in a row found the file at
+ * <p>The file may be edited by hand, replaced, or mounted. A change is reported when two looks in a row found the file at
  * rest, or at the first look if Clockwise wrote it. A write replaces the file in one step; its rights stay, and a symbolic link stays one. A new file belongs to its
  * owner alone. Writers leave {@code .NAME.lock} and the folder {@code .NAME.history} beside it.
  */
@@ -58,7 +58,7 @@ public final class FileStore implements Store {
     }
 
     /**
-     * A file whose changes are told within two intervals.
+     * A file whose changes are reported within two intervals.
      *
      * @param interval 10 milliseconds or more: it must exceed the grain of the file system's times
      * @param scheduler what runs the looks; null for a daemon thread of its own

@@ -22,7 +22,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * Writes the JSON of every verb: one document, or one object a line for streams of keys. A thin layer that gives nodes,
- * shares, keys and positions one spelling. Not safe for several threads.
+ * shares, keys and positions one spelling. Not thread-safe.
  */
 public final class Json implements AutoCloseable {
 

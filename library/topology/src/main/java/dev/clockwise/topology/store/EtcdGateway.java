@@ -24,12 +24,12 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Calls etcd's JSON gateway. It logs in, stays with one member, and turns to the next when that fails. Safe for any thread. */
+/** Calls etcd's JSON gateway. It logs in, stays with one member, and turns to the next when that fails. Thread-safe. */
 final class EtcdGateway {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** The codes of gRPC. etcd 3.4 tells a wrong password and a missing login as an invalid argument. */
+    /** The codes of gRPC. etcd 3.4 reports a wrong password and a missing login as an invalid argument. */
     private static final Set<Long> REFUSALS = Set.of(3L, 7L, 8L);
 
     private static final Pattern LOGIN_NEEDED =

@@ -24,7 +24,7 @@ public final class EtcdStore extends EnsembleStore {
     private final EtcdGateway gateway;
     private volatile @Nullable Events events;
 
-    /** The stamp at the last check. A watch that has not told of it by the next check is silent. */
+    /** The stamp at the last check. A watch that has not notified of it by the next check is silent. */
     private long checked;
 
     private EtcdStore(StoreAddress address) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Runs steps later: all that sources know of time and threads, so that tests drive them by hand.
  *
- * <p>Safe for any thread. Steps may run on any thread, also several at once, but never within {@link #after}.
+ * <p>Thread-safe. Steps may run on any thread, also several at once, but never within {@link #after}.
  */
 @FunctionalInterface
 public interface Scheduler {

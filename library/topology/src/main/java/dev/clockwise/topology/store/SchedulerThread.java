@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A scheduler with one daemon thread of its own, which begins with the first step. Safe for any thread. */
+/** A scheduler with one daemon thread of its own, which begins with the first step. Thread-safe. */
 public final class SchedulerThread implements Scheduler, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SchedulerThread.class);

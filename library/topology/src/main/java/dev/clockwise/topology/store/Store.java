@@ -7,10 +7,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one document and its history entries, as bytes. Safe for any thread.
+ * Keeps one document and its history entries, as bytes. Thread-safe.
  *
- * <p>A store can be made while its servers are away. Calls wait for their answer, but only some seconds. They throw
- * {@link StoreException} when the store is away or refuses.
+ * <p>A store can be made while its servers are unreachable. Calls wait for their answer, but only some seconds. They throw
+ * {@link StoreException} when the store is unreachable or refuses.
  */
 public interface Store extends AutoCloseable {
 
@@ -26,8 +26,7 @@ public interface Store extends AutoCloseable {
     interface Watcher {
 
         /**
-         * The document may have changed. Also called each time the watch begins to work: at first, and after the store
-         * was away. A call too many does no harm.
+         * The document may have changed. Also called each time the watch begins to work: at first, and after the store was unreachable. A call too many does no harm.
          */
         void onChange();
 
@@ -72,7 +71,7 @@ public interface Store extends AutoCloseable {
     /** The history entry of a version; empty if there is none. */
     Optional<byte[]> entry(long version);
 
-    /** Tells the watcher of changes until this store is closed. Called at most once. Does not wait or throw. */
+    /** Notifies the watcher of changes until this store is closed. Called at most once. Does not wait or throw. */
     void watch(Watcher watcher);
 
     /** Says whether clients may soon wait for the next change. A store that polls then does it more often. */

@@ -3,7 +3,7 @@ package dev.clockwise.topology.store;
 import dev.clockwise.topology.document.DocumentException;
 import org.jspecify.annotations.Nullable;
 
-/** A store that is away or refuses, told in one line. Immutable. */
+/** A store that is unreachable or refuses, reported in one line. Immutable. */
 public final class StoreException extends DocumentException {
 
     private static final long serialVersionUID = 1;

@@ -77,7 +77,7 @@ public final class ZooKeeperStore extends EnsembleStore {
         // SASL asks DNS for the name of an address. TLS would then check that name in place of the one given.
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         if (address.tls()) {
-            address.readTls(); // ZooKeeper would tell of a bad file only in its log.
+            address.readTls(); // ZooKeeper would report a bad file only in its log.
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
             config.setProperty(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
@@ -215,7 +215,7 @@ public final class ZooKeeperStore extends EnsembleStore {
         });
     }
 
-    /** The member that tells of a change has it already. So this read needs no sync, and a hold ends sooner. */
+    /** The member that reports a change has it already. So this read needs no sync, and a hold ends sooner. */
     private void bring(ZooKeeper session, Watcher watcher) {
         AsyncCallback.DataCallback tell = (code, path, context, bytes, stat) -> {
             if (code == KeeperException.Code.OK.intValue() && bytes != null) {

@@ -12,7 +12,7 @@ import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 
-/** The first bytes of a stream, which tell how it is packed and encoded. */
+/** The first bytes of a stream, which report how it is packed and encoded. */
 final class FileStart {
 
     /** Enough bytes for each signature and byte order mark. */

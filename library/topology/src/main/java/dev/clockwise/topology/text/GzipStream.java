@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/** Unpacks all members of a gzip stream, and tells people when it is damaged. */
+/** Unpacks all members of a gzip stream, and informs people when it is damaged. */
 final class GzipStream extends GZIPInputStream {
 
     private static final int BUFFER = 1 << 16;

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * line ends, plain or packed by gzip. The content decides, never the name of a file.
  *
  * <p>The message of each {@link IOException} is for people. It names the cause and the remedy, but not the file. All
- * methods are safe for any thread, and take O(bytes) time.
+ * methods are thread-safe, and take O(bytes) time.
  */
 public final class SavedText {
 

@@ -11,7 +11,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Gives a stream of another encoding in UTF-8. Not safe for several threads. */
+/** Gives a stream of another encoding in UTF-8. Not thread-safe. */
 final class Utf8Stream extends InputStream {
 
     private static final int CHARS = 1 << 13;

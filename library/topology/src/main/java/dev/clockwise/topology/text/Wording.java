@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Writes numbers, plurals, lists and foreign text for people, the same in every locale. Safe for any thread. */
+/** Writes numbers, plurals, lists and foreign text for people, the same in every locale. Thread-safe. */
 public final class Wording {
 
     /** Enough for one position of 2^64. */

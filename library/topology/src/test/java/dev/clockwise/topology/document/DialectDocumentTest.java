@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Placements of dialects in documents: their parameters, what nodes tell, and what is refused. */
+/** Placements of dialects in documents: their parameters, what nodes report, and what is refused. */
 class DialectDocumentTest {
 
     private static Topology parse(String document) {

@@ -101,7 +101,7 @@ class EnsembleStoreTest {
             @Override
             public void onAway(StoreException problem) {}
         };
-        // The test makes the checks itself, so only the watch can tell of a change.
+        // The test makes the checks itself, so only the watch can report a change.
         Callable<Boolean> watchTells = () -> {
             proxied.tryWatch(watcher);
             for (int i = 0; i < 3; i++) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * One connection to a node. It never connects again, so all its commands reach the same server, and none is sent twice. It
  * ends at the first command without an answer. Results fail with {@link MoveException}.
  *
- * <p>Safe for any thread. In the event loop it sends at once, and all commands of one turn leave together.
+ * <p>Thread-safe. In the event loop it sends at once, and all commands of one turn leave together.
  */
 public final class AsyncNodeClient {
     private final Nodes nodes;
@@ -64,7 +64,7 @@ public final class AsyncNodeClient {
                 });
     }
 
-    /** Sends a command. An error reply is a {@link Value.Error}. The result fails only if the line is lost. */
+    /** Sends a command. An error reply is a {@link Value.Error}. The result fails only if the connection is lost. */
     public CompletableFuture<Value> send(byte[]... words) {
         byte[] command = words[0];
         return nodes.inLoop(() -> {

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** A conversation with one node. Its methods wait, so no event loop may call them. They throw {@link MoveException}. */
+/** A blocking client of one node. Its methods wait, so no event loop may call them. They throw {@link MoveException}. */
 public final class BlockingNodeClient implements AutoCloseable {
-    /** A pattern for the last commands of monitors, Sentinels and subscribers, as {@code CLIENT LIST} tells them. */
+    /** A pattern for the last commands of monitors, Sentinels and subscribers, as {@code CLIENT LIST} notifies them. */
     public static final String NO_KEYS = "NULL|auth|hello|ping|info|config|client|command|slowlog|latency|memory|dbsize"
             + "|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe";
 
@@ -36,7 +36,7 @@ public final class BlockingNodeClient implements AutoCloseable {
     private boolean sawAll;
     private long seen;
 
-    /** A visit that may take so many nanoseconds in all. Each command has the timeouts of the connection, too. */
+    /** A client that may take so many nanoseconds in all. Each command has the timeouts of the connection, too. */
     public BlockingNodeClient(Nodes nodes, Node node, long nanos) {
         this.node = node;
         this.line = nodes.line(node);
@@ -79,12 +79,12 @@ public final class BlockingNodeClient implements AutoCloseable {
         return replies.stream().map(reply -> await(command, reply)).toList();
     }
 
-    /** The line, for commands that are sent side by side. */
+    /** The connection, for commands that are sent side by side. */
     public AsyncNodeClient line() {
         return line;
     }
 
-    /** Waits for a result of the line. {@code command} names it in an error. */
+    /** Waits for a result of the connection. {@code command} names it in an error. */
     public <T> T await(String command, CompletableFuture<T> reply) {
         try {
             return reply.get(nanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);

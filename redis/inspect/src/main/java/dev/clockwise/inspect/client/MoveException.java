@@ -23,7 +23,7 @@ public final class MoveException extends RuntimeException {
         this(why, cause, false);
     }
 
-    /** The state of the work is unknown, for example after a lost line. It may begin again. */
+    /** The state of the work is unknown, for example after a lost connection. It may begin again. */
     public static MoveException retryable(String why) {
         return new MoveException(why, null, true);
     }

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The door to the router's connections, with their passwords, TLS and fence. Safe for any thread. */
+/** The entry point to the router's connections, with their passwords, TLS and fence. Thread-safe. */
 public final class Nodes implements AutoCloseable {
     /** The key of the fence. */
     public static final String FENCE = Fence.KEY;
@@ -52,8 +52,8 @@ public final class Nodes implements AutoCloseable {
     }
 
     /**
-     * Nodes for a mover that acts under one version. All lines are named with it. A node whose fence is above it lets no
-     * new line in.
+     * Nodes for a mover that acts under one version. All connections are named with it. A node whose fence is above it lets no
+     * new connection in.
      *
      * @param source is asked where a fence proves nothing
      */
@@ -115,7 +115,7 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
-    /** The event loop of all lines. */
+    /** The event loop of all connections. */
     public ScheduledExecutorService loop() {
         return loop;
     }
@@ -139,12 +139,12 @@ public final class Nodes implements AutoCloseable {
                 : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, loop);
     }
 
-    /** A line that connects with its first command. */
+    /** A connection that connects with its first command. */
     public AsyncNodeClient line(Node node) {
         return new AsyncNodeClient(this, node, () -> connect(node, RedisProtocol.RESP2));
     }
 
-    /** A line that speaks RESP3. {@code pushes} and {@code lost} are called in the loop; {@code lost} also after a close. */
+    /** A connection that speaks RESP3. {@code pushes} and {@code lost} are called in the loop; {@code lost} also after a close. */
     public AsyncNodeClient tracking(Node node, Consumer<Value> pushes, Runnable lost) {
         PushListener listener = new PushListener() {
             @Override
@@ -179,7 +179,7 @@ public final class Nodes implements AutoCloseable {
         return connection;
     }
 
-    /** Ends all lines, also later ones. When the result is done, nothing is sent any more. */
+    /** Ends all connections, also later ones. When the result is done, nothing is sent any more. */
     public CompletableFuture<Void> abort() {
         return inLoop(() -> {
             closed = true;

@@ -15,7 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/** A router in this process: what it serves, and its nodes. Safe for any thread. */
+/** A router in this process: what it serves, and its nodes. Thread-safe. */
 public final class RunningRouter {
     private final Fleet fleet;
     private final FleetLoop loop;
@@ -29,7 +29,7 @@ public final class RunningRouter {
                 loop.loop(), (node, spoken) -> loop.exclusive(node, spoken).onlooker(), () -> {});
     }
 
-    /** Its nodes. Lines to them have the router's name. They pass every fence, so they must not write. */
+    /** Its nodes. Connections to them have the router's name. They pass every fence, so they must not write. */
     public Nodes nodes() {
         return nodes;
     }

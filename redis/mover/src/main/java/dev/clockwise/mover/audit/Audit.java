@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A walk over the servers of a topology that finds stray keys: keys whose owner is another server. It holds its connections
- * and the stray keys until it is closed. Its methods wait. Not safe for several threads.
+ * and the stray keys until it is closed. Its methods wait. Not thread-safe.
  */
 public final class Audit implements AutoCloseable {
     /** So much memory holds stray keys. Further ones are only counted. */
@@ -166,7 +166,7 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    /** Tells whether the key is new. SCAN may give a key twice. */
+    /** Reports whether the key is new. SCAN may give a key twice. */
     private boolean remember(Server server, byte[] key) {
         room -= key.length + BYTES_BESIDE_A_KEY;
         Value.Text text = new Value.Text(key);
@@ -181,7 +181,7 @@ public final class Audit implements AutoCloseable {
     /**
      * The removal of the stray keys that were found. It has not begun.
      *
-     * @param unchanged tells whether the topology is still the one of this audit; asked before each batch
+     * @param unchanged reports whether the topology is still the one of this audit; asked before each batch
      * @param trusted whether to go on where no router confirms the topology. A router that contradicts always stops it.
      */
     public Removal removal(BooleanSupplier unchanged, boolean trusted) {

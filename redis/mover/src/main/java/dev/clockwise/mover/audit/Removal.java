@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the stray keys of an {@link Audit}. Each batch takes three steps: WATCH the keys, check that nobody serves them,
- * delete them in a transaction. So a write that follows the check is never deleted, however long this process pauses. Not
- * safe for several threads.
+ * delete them in a transaction. So a write that follows the check is never deleted, however long this process pauses. Not thread-safe.
  */
 public final class Removal {
     private static final String TRUST = ": if all clients place keys by this topology, add --trust-file";
@@ -133,9 +132,9 @@ public final class Removal {
     private void checkRouter(Server server, Presence plate) {
         String router = "router " + plate.router();
         if (plate.serves().equals(Presence.UNTOLD)) {
-            // A router takes its plate off a drained node, but it may stay connected.
+            // A router takes its presence record off a drained node, but it may stay connected.
             if (!trusted && (server.isActive() || !agreeing.contains(plate.router()))) {
-                throw new MoveException(router + " does not tell what it serves at " + name(server) + TRUST);
+                throw new MoveException(router + " does not report what it serves at " + name(server) + TRUST);
             }
         } else if (plate.serves().equals(Presence.CHANGING)) {
             throw new MoveException(router + " is changing its topology: run the audit again");

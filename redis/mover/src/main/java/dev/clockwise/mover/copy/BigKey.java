@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * A key that blocks its server if one command copies it. So it is copied in pieces, if that loses nothing.
  *
  * @param key its name
- * @param type as {@code TYPE} tells it
+ * @param type as {@code TYPE} reports it
  * @param elements its fields, members or entries; 0 for a string
  * @param bytes about so much memory it takes
  * @param whole whether pieces would lose something; then one command copies it, and all clients of both servers wait
@@ -28,7 +28,7 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
     /** A key with more bytes is big. */
     public static final int BYTES = 256 * 1024;
 
-    /** The DUMP of a larger key may take longer than a line waits for a reply. */
+    /** The DUMP of a larger key may take longer than a connection waits for a reply. */
     private static final int MOST_WHOLE_BYTES = 128 << 20;
 
     private static final long NANOS_PER_ELEMENT = 3_000;
@@ -36,7 +36,7 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
     /** DUMP and RESTORE together took 6 to 36 ns for each byte of memory, with arrays, streams and vector sets. */
     private static final long NANOS_PER_WHOLE_BYTE = 40;
 
-    /** A key of which only the type tells whether it is copied whole. */
+    /** A key of which only the type reports whether it is copied whole. */
     public BigKey(byte[] key, String type, long elements, long bytes) {
         this(key, type, elements, bytes, !Pieces.canRead(type));
     }

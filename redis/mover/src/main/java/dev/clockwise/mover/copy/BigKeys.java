@@ -50,7 +50,7 @@ final class BigKeys {
         stale.add(key);
     }
 
-    /** Safe for any thread. */
+    /** Thread-safe. */
     void takeNew(Consumer<BigKey> each) {
         for (BigKey big = untold.poll(); big != null; big = untold.poll()) {
             each.accept(big);

@@ -55,7 +55,7 @@ final class Changes {
         this.tracking = tracking(nodes, node, halt, this::heard);
     }
 
-    /** A line that hears names. A flush of the server halts the copy, and so does the loss of the line. */
+    /** A connection that hears names. A flush of the server halts the copy, and so does the loss of the connection. */
     static Server tracking(Nodes nodes, Node node, Halt halt, Consumer<byte[]> names) {
         Consumer<Value> pushes = push -> {
             List<Value> parts = listOf(push);

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A target's clock is ahead of a source's by at least and at most so many milliseconds. */
 record ClockGap(long least, long most) {
-    /** Clocks drift, and an old server tells expiry and time in two steps. */
+    /** Clocks drift, and an old server reports expiry and time in two steps. */
     private static final long SLACK_MILLIS = 1_000;
 
     /** Measures twice, because one answer may be late. */

@@ -173,7 +173,7 @@ public final class Copier implements AutoCloseable {
                 });
     }
 
-    /** Gives the big keys that were met since the last call. It may be called while a step runs. */
+    /** Returns the big keys that were met since the last call. It may be called while a step runs. */
     public void takeNewBigKeys(Consumer<BigKey> each) {
         sources.values().forEach(source -> source.bigKeys().takeNew(each));
     }

@@ -64,7 +64,7 @@ final class OnePiece extends Pieces {
         return before == null ? 0 : before.unnamedDigest();
     }
 
-    /** A value that is too large ends its line. That is no doubt: each new try would block the servers again. */
+    /** A value that is too large ends its connection. That is no doubt: each new try would block the servers again. */
     @Override
     Throwable explain(Throwable problem) {
         if ((problem instanceof CompletionException ? problem.getCause() : problem) instanceof MoveException stop) {

@@ -106,12 +106,12 @@ abstract class Pieces {
         return 0;
     }
 
-    /** The same, and also what two servers may tell differently. Compare it only at one server. */
+    /** The same, and also what two servers may report differently. Compare it only at one server. */
     long unnamedDigest() {
         return groupsDigest();
     }
 
-    /** The problem to tell if a piece could not be copied. */
+    /** The problem to report if a piece could not be copied. */
     Throwable explain(Throwable problem) {
         return problem;
     }

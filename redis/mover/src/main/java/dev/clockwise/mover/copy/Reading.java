@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a key was at one moment. One script looks at the size and reads the value, so no key can grow big in between.
  *
- * @param type as {@code TYPE} tells it, or {@link #GROUPS}
+ * @param type as {@code TYPE} reports it, or {@link #GROUPS}
  * @param expiry in milliseconds of the server's clock; negative for none
  * @param value the string, or the {@code DUMP}; empty for an absent or big key
  * @param elements what {@link Elements} needs, if the key was read by elements

@@ -13,7 +13,7 @@ import dev.clockwise.wire.resp.Value;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A line to a server that is silent after a {@link Halt}. */
+/** A connection to a server that is silent after a {@link Halt}. */
 record Server(AsyncNodeClient line, Halt halt) {
     private static final long IDLE_NANOS = 500_000_000;
 

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** A server that gives keys. It has one batch under way, while the targets write the batch before. */
+/** A source server. It has one batch under way, while the targets write the batch before. */
 final class Source {
     private static final int SAMPLE = 64;
     private static final int SAMPLE_IN_HOLD = 4;
@@ -218,7 +218,7 @@ final class Source {
         return target.write(commands, bytes - before, refusedDump);
     }
 
-    /** Tells of work that was done, and waits for the throttle. */
+    /** Reports work that was done, and waits for the throttle. */
     CompletableFuture<Void> pay(long keys, long sent) {
         shared.progressed().run();
         return shared.pace().after(keys, sent);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A server that receives keys. All writes go over one line, so two writes of a key keep their order. */
+/** A target server. All writes go over one line, so two writes of a key keep their order. */
 final class Target {
     /** Evictions are looked for after so many bytes. So a full server does not lose much. */
     private static final long BYTES_BETWEEN_LOOKS = 1 << 20;

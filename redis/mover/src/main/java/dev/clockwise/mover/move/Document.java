@@ -37,7 +37,7 @@ final class Document {
         this.tally = tally;
     }
 
-    /** Asks the store itself. It waits some time for a store that is away. */
+    /** Asks the store itself. It waits some time for a store that is unreachable. */
     Revision read() {
         long start = waits.nanoTime();
         while (true) {
@@ -128,7 +128,7 @@ final class Document {
                         .isEmpty();
     }
 
-    /** Whether the source has heard of nothing newer. Safe for any thread. */
+    /** Whether the source has heard of nothing newer. Thread-safe. */
     boolean isStill(Revision revision) {
         return source.current().version() <= revision.version();
     }

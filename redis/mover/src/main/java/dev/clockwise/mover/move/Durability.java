@@ -50,7 +50,7 @@ final class Durability {
         }
     }
 
-    /** A server that refuses to tell may take snapshots. */
+    /** A server that refuses to report may take snapshots. */
     private static CompletableFuture<Kind> kind(AsyncNodeClient line) {
         return line.fields("persistence")
                 .thenCompose(fields -> fields.getOrDefault("aof_enabled", "").equals("1")

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Shuts out the connections that act under an older version: first the fence, then the list, then the kills. */
 final class FenceBarrier {
-    /** Subscriptions and nameplates have other names. They carry no keys. */
+    /** Subscriptions and presence records have other names. They carry no keys. */
     private static final Pattern NAMED =
             Pattern.compile("^id=(\\d+) .*? name=(\\S+),version:(\\d{1,19}) ", Pattern.MULTILINE);
 
@@ -148,7 +148,7 @@ final class FenceBarrier {
     }
 
     /**
-     * Waits until the routers are prepared for the move, and tells of those that do not follow. Then it rehearses M6
+     * Waits until the routers are prepared for the move, and reports those that do not follow. Then it rehearses M6
      * against nobody. The first run of code is slow, and the first fence of a server needs the store.
      */
     void prepareHold(long begun) {
@@ -189,7 +189,7 @@ final class FenceBarrier {
         waits.each(lines, line -> line.raiseFence(version));
     }
 
-    /** Gives the names of those that it has killed. */
+    /** Returns the names of those that it has killed. */
     private Set<String> kill(List<Client> clients, Predicate<Client> late) {
         List<Client> doomed = clients.stream().filter(late).toList();
         waits.each(doomed, client -> client.line().ask("CLIENT", "KILL", "ID", client.id()));

@@ -21,7 +21,7 @@ import java.util.function.LongPredicate;
  * after a cancel the copies.
  *
  * <p>At the end the fence of each such server is raised above the versions of the move. So a later mover sees where the work
- * is unfinished. In doubt the keys stay, and a {@link MoveException} tells why.
+ * is unfinished. In doubt the keys stay, and a {@link MoveException} reports why.
  */
 final class Leftovers {
     private static final int MOST_TRIES = 3;
@@ -127,7 +127,7 @@ final class Leftovers {
         }
     }
 
-    /** One try, on lines of its own. Here the sources hold the leftovers, and the targets own these keys. */
+    /** One try, on connections of its own. Here the sources hold the leftovers, and the targets own these keys. */
     private final class Pass {
         private final Servers servers;
         private final Revision plain;
@@ -225,7 +225,7 @@ final class Leftovers {
             job.tally().step(Step.REMOVE);
             List<AsyncNodeClient> owners = switched ? servers.targets() : List.of();
             waits.each(owners, line -> line.ask("PING"));
-            document.read(); // Whoever wants to change the topology from now on sees these lines.
+            document.read(); // Whoever wants to change the topology from now on sees these connections.
             AtomicLong deleted = new AtomicLong();
             waits.meanwhile(() -> {
                 job.tally().removed(deleted.getAndSet(0));

@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 /**
  * How a mover works.
  *
- * @param command what the history tells as the cause
+ * @param command what the history reports as the cause
  * @param throttle how much the copy and the removal may cost clients
  * @param nodes changes how nodes are reached
  * @param progress hears how it goes on

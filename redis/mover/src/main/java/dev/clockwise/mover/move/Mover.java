@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the topology of a source under traffic, and takes the keys along. It may die at any moment: the next mover begins
- * anew. Its methods work on the calling thread, one call at a time. Only {@link #stop} is safe for any thread.
+ * anew. Its methods work on the calling thread, one call at a time. Only {@link #stop} is thread-safe.
  */
 public final class Mover implements AutoCloseable {
     private static final int MOST_ATTEMPTS = 5;
@@ -202,7 +202,7 @@ public final class Mover implements AutoCloseable {
                 + ": when the other change is done, run clockwise audit --remove, and empty a server that is not in the topology";
     }
 
-    /** Ends this mover's own move. Gives why leftovers remain, or null. */
+    /** Ends this mover's own move. Returns why leftovers remain, or null. */
     private @Nullable String giveUp(Job job, Revision found, Topology target, boolean tookOver) {
         if (job.document().isUntouched() || job.tally().attempts() == 0) {
             return null;
@@ -216,7 +216,7 @@ public final class Mover implements AutoCloseable {
         return abandon(job, found, found.thenCopying(target).withVersion(last));
     }
 
-    /** Ends the move of another, and removes what the last move has left. Gives why leftovers remain, or null. */
+    /** Ends the move of another, and removes what the last move has left. Returns why leftovers remain, or null. */
     private @Nullable String clear(Job job, Revision found, Trust trust) {
         Revision now = found;
         for (int tries = 1; now.next().isPresent(); tries++) {

@@ -8,10 +8,10 @@ public interface Progress {
     /** A step is about to begin. */
     default void step(Step step) {}
 
-    /** How far the copy has come. It is told some five times a second. */
+    /** How far the copy has come. It is reported some five times a second. */
     default void copied(Copied copied) {}
 
-    /** The copy has met a big key. This is told before its writes wait. The same key may come again. */
+    /** The copy has met a big key. This is reported before its writes wait. The same key may come again. */
     default void found(BigKey key) {}
 
     /** So many leftover keys were deleted until now. */

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One line to each server of a move. They are opened at the beginning and stay open: the fence of the hold lets no new line
+ * One connection to each server of a move. They are opened at the beginning and stay open: the fence of the hold lets no new connection
  * of this version in.
  */
 final class Servers implements AutoCloseable {
@@ -66,7 +66,7 @@ final class Servers implements AutoCloseable {
                 .toList();
     }
 
-    /** The lines that get no answer, each with the reason. */
+    /** The connections that get no answer, each with the reason. */
     Map<AsyncNodeClient, MoveException> silent() {
         Map<AsyncNodeClient, MoveException> silent = new ConcurrentHashMap<>();
         job.waits()

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the figures of the {@link Outcome}, and tells the {@link Progress}. Used on the thread of the move. */
+/** Collects the figures of the {@link Outcome}, and notifies the {@link Progress}. Used on the thread of the move. */
 final class Tally {
     private final Progress progress;
     private final Waits waits;
@@ -46,7 +46,7 @@ final class Tally {
         this.start = waits.nanoTime();
     }
 
-    /** Tells of the next step. A mover that was stopped takes no step, except to cancel. */
+    /** Reports the next step. A mover that was stopped takes no step, except to cancel. */
     void step(Step step) {
         progress.step(step);
         if (step != Step.CANCEL) {

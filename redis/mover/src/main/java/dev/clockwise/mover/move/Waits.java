@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** The clock and the waits of one mover. A wait throws {@link MoveException}. Only {@link #stop} is safe for other threads. */
+/** The clock and the waits of one mover. A wait throws {@link MoveException}. Only {@link #stop} is thread-safe. */
 final class Waits {
     private static final Duration TICK = Duration.ofMillis(200);
 

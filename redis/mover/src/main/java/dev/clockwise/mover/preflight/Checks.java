@@ -34,7 +34,7 @@ final class Checks {
     private final Supplier<Optional<String>> whyOnlyCopies;
     private final List<Finding> findings = new ArrayList<>();
 
-    /** {@code wasOurs} tells whether a recent document names the server of a node. */
+    /** {@code wasOurs} reports whether a recent document names the server of a node. */
     Checks(
             Revision present,
             List<Survey> sources,

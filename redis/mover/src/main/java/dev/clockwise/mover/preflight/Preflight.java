@@ -48,7 +48,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
     private static final int RECENT = 4;
 
     /**
-     * Asks the servers that give or take keys, side by side.
+     * Asks the servers that are sources or targets, side by side.
      *
      * @param present what the source serves
      * @param allKeys whether to look at every key in place of a sample
@@ -115,7 +115,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 List.of());
     }
 
-    /** A member of a cluster does not even let the greeting read the fence. */
+    /** A member of a cluster does not even let the handshake read the fence. */
     private static Finding noAnswer(Node node, String problem) {
         if (problem.contains("NOPERM")) {
             return new Finding(Finding.Level.REFUSED, "rights", problem + ": allow that for the user in its address");
@@ -198,7 +198,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
     }
 
     /**
-     * Tells of a server that took keys in the last move, and has not kept the fence of its hold. That counts only while one of
+     * Reports a server that took keys in the last move, and has not kept the fence of its hold. That counts only while one of
      * the servers {@code taking} may still have originals: their removal raises its fence.
      */
     private static Optional<String> lossSince(

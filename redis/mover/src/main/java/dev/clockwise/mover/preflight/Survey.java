@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * What one server says before a move.
  *
  * @param fields those of {@code INFO}
- * @param saves whether it writes its keys to disk; null if it does not tell
+ * @param saves whether it writes its keys to disk; null if it does not report
  * @param rights the commands of a move that it refuses
  * @param strangers the addresses of clients that use keys and are no routers
  */
@@ -87,7 +87,7 @@ record Survey(
         return fields.getOrDefault(field, "");
     }
 
-    /** Whether it writes its keys to disk, or does not tell. */
+    /** Whether it writes its keys to disk, or does not report. */
     boolean maySave() {
         return saves == null || saves;
     }

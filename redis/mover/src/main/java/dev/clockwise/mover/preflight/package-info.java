@@ -1,5 +1,5 @@
 /**
- * Looks at the servers before a move, and changes nothing. {@code Preflight} is the door and the result. A {@code Survey} is
+ * Looks at the servers before a move, and changes nothing. {@code Preflight} is the entry point and the result. A {@code Survey} is
  * what one server says: its state, its {@code Rights} and a {@code KeySample}. {@code Checks} makes each {@code Finding}.
  */
 @NullMarked

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Cast {
     static final List<String> HOSTS = List.of("a", "b", "c");
 
-    /** A router, and its door for clients in each of its loops. */
+    /** A router, and its entry point for clients in each of its loops. */
     record RunningRouter(Program program, Fleet fleet, List<RedisCommands> doors) {}
 
     record RunningMover(Program program, Mover mover) {}

@@ -79,7 +79,7 @@ final class ModelStore {
             notifyLater();
         }
 
-        /** Late news tell only the newest version, so others are skipped. */
+        /** Late news report only the newest version, so others are skipped. */
         private void notifyLater() {
             program.after(latency(), () -> {
                 if (news.isOpen()) {

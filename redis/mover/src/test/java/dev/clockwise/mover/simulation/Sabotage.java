@@ -116,7 +116,7 @@ final class Sabotage {
         return server.sessions.stream().anyMatch(each -> each.tracking == Session.Tracking.BCAST);
     }
 
-    /** The first name arrives with the first command behind the greeting. */
+    /** The first name arrives with the first command behind the handshake. */
     private @Nullable String nameLate(Session session, Command command) {
         if (command.is("CLIENT SETNAME") && lateNames.putIfAbsent(session, command.word(2)) == null) {
             return Resp.OK;

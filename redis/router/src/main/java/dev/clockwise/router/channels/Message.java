@@ -78,7 +78,7 @@ record Message(String word, String name) {
         return length;
     }
 
-    /** Whether it tells that something is listened to, or no longer. */
+    /** Whether it reports that something is listened to, or no longer. */
     boolean isAnswer() {
         return (isDropped() ? name.split("\r\n", 4)[2] : word).endsWith("subscribe");
     }
@@ -88,7 +88,7 @@ record Message(String word, String name) {
         return word.equals(RedisProtocol.DROPPED);
     }
 
-    /** Whether the dropped message was of this topic, as far as its beginning tells. */
+    /** Whether the dropped message was of this topic, as far as its beginning reports. */
     boolean wasOf(Topic topic) {
         String[] lines = name.split("\r\n", 5);
         return lines[2].equals(topic.kind().message())

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What the clients of an event loop listen to, and the connections on which that comes: one to each server, for all
- * clients. A channel belongs to the node of its position as a key does; patterns, and the channels on which nodes tell of
+ * clients. A channel belongs to the node of its position as a key does; patterns, and the channels on which nodes report
  * their own keys, are listened to at every node. Used in that loop.
  *
  * <p>Memory: some hundred bytes for each name and for each client that listens to it.
@@ -192,7 +192,7 @@ public final class SubscriptionHub implements TableWatcher {
         }
     }
 
-    /** A message of these topics was dropped. Their listeners are closed, because nothing else tells them. */
+    /** A message of these topics was dropped. Their listeners are closed, because nothing else notifies them. */
     void missed(Node node, List<Topic> missed) {
         LOG.warn(
                 "the router has no room for a message of node {} (one may have {} bytes): its subscribers are closed; publish less, or raise -Xmx",

@@ -47,7 +47,7 @@ public final class Subscriptions {
     private boolean slow;
     private long slowSince;
 
-    /** A client that listens to nothing yet. {@code protocol} tells what it speaks at the moment. */
+    /** A client that listens to nothing yet. {@code protocol} reports what it speaks at the moment. */
     public Subscriptions(ClientSession session, Supplier<RedisProtocol> protocol) {
         this.session = session;
         this.protocol = protocol;
@@ -143,7 +143,7 @@ public final class Subscriptions {
         }
     }
 
-    /** Tells the client what it listens to now, or no longer. */
+    /** Informs the client what it listens to now, or no longer. */
     void confirm(RespWriter out, Topic.Kind kind, String word, @Nullable String name) {
         out.push(3).blob(word);
         if (name == null) {
@@ -164,7 +164,7 @@ public final class Subscriptions {
         return topics.values().stream().anyMatch(each -> !each.isEmpty());
     }
 
-    /** Whether the client can tell messages from replies by their order only, so that most commands are refused. */
+    /** Whether the client can distinguish messages from replies by their order only, so that most commands are refused. */
     public boolean isConfined() {
         return !topics.isEmpty() && protocol() == RedisProtocol.RESP2 && areAny();
     }
@@ -182,7 +182,7 @@ public final class Subscriptions {
         };
     }
 
-    /** Gives the client a message, which this owns. */
+    /** Returns the client a message, which this owns. */
     void deliver(ByteBuf message) {
         if (session.isEnding()) {
             message.release();

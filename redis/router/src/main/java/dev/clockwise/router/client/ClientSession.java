@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * One client, whatever it speaks. Its replies leave in the order of its requests, whichever nodes they come from. A
  * subclass reads and serves the requests.
  *
- * <p>Reading stops while the client's {@link Window} is full, while it does not take its replies, and while a node does
+ * <p>Backpressure: reading stops while the client's {@link Window} is full, while it does not take its replies, and while a node does
  * not take its requests. But some clients send everything before they read, so reading goes on when one has taken no
  * replies for a second. {@link Memory} bounds all that it holds. Used in its event loop.
  */
@@ -110,7 +110,7 @@ public abstract class ClientSession {
         serve();
     }
 
-    /** Tells the account what the client holds now. */
+    /** Informs the account what the client holds now. */
     public final void count() {
         account.hold(heldBytes());
         if (!recounting && sink.unread() >= Memory.STEP) {
@@ -191,7 +191,7 @@ public abstract class ClientSession {
         return error(memory.replyRefusal());
     }
 
-    /** Closes a client that holds too much. It is told why, unless its unread replies are the burden. */
+    /** Closes a client that holds too much. It is reported why, unless its unread replies are the burden. */
     public final void evict() {
         long held = heldBytes() + shared;
         String why = "holds " + held + " bytes, and the router has no more room (one client may hold " + memory.share()

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The clients of a router, in the order in which they came. Safe for any thread. */
+/** The clients of a router, in the order in which they came. Thread-safe. */
 public final class Clients<C extends ClientSession> {
 
     private final AtomicLong ids = new AtomicLong();

@@ -1,8 +1,7 @@
 package dev.clockwise.router.client;
 
 /**
- * Keeps one client to so many commands a second, of which it may send those of a tenth of a second at once. Not safe for
- * several threads.
+ * Keeps one client to so many commands a second, of which it may send those of a tenth of a second at once. Not thread-safe.
  */
 final class RateLimiter {
 

@@ -2,7 +2,7 @@ package dev.clockwise.router.client;
 
 import io.netty.buffer.ByteBuf;
 
-/** Takes the replies of one client's session, and tells what is known of that client. Used in the session's event loop. */
+/** Takes the replies of one client's session, and reports what is known of that client. Used in the session's event loop. */
 public interface ReplySink {
 
     /** A whole reply, which the sink owns: the next in the order of the client's requests. */
@@ -34,7 +34,7 @@ public interface ReplySink {
     /** Whether the client takes what it is given. When it does again, {@link ClientSession#resume} is to be called. */
     boolean isWritable();
 
-    /** Whether more of the client's bytes are wanted. May be told the same again. */
+    /** Whether more of the client's bytes are wanted. May be reported the same again. */
     void read(boolean wanted);
 
     /** The client is to be left once it has taken what it was given. */

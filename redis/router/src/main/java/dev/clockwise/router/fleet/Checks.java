@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * When a node counts as down, and as up again.
  *
  * @param period each node is sent PING so often, by chance up to a tenth more or less; null for never: then only what
- *     becomes of clients' commands and of connects tells
+ *     becomes of clients' commands and of connects reports
  * @param bad a node is down after so many failures in a row: broken connections, connects that failed, checks without a
  *     good answer
  * @param good a node that was down is up after so many good checks in a row; where there are none, once it is connected

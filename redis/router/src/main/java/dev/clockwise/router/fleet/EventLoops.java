@@ -44,7 +44,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The real {@link Environment}: a thread for each event loop, the system's clock, and TCP. It uses epoll where the
- * system has it. Safe for any thread.
+ * system has it. Thread-safe.
  */
 public final class EventLoops implements Environment, AutoCloseable {
     /** Names are resolved anew at a connect when what is known of them is older, in seconds. */

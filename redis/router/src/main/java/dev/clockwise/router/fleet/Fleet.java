@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that a router sends commands to. It follows a topology source: {@code change} shows all steps of a change.
- * Commands in flight end by the table with which they began. Safe for any thread.
+ * Commands in flight end by the table with which they began. Thread-safe.
  */
 public final class Fleet implements AutoCloseable {
 
@@ -116,7 +116,7 @@ public final class Fleet implements AutoCloseable {
         }
     }
 
-    /** What the source tells of. */
+    /** What the source reports. */
     private final class Updates implements TopologySource.Listener {
 
         @Override
@@ -171,7 +171,7 @@ public final class Fleet implements AutoCloseable {
     private void publish(RoutingTable next) {
         // 3. Publish the table, unless a newer one was faster. New commands go by it.
         state.publish(next, () -> {
-            // 4. Each loop leaves the old nodes and tells its watchers. They move blocked clients and subscriptions.
+            // 4. Each loop leaves the old nodes and notifies its watchers. They move blocked clients and subscriptions.
             wakeLoops();
             waits.changed(next, loops().get(0));
         });

@@ -12,7 +12,7 @@ public interface FleetEvents {
     /** A topology was refused, and the other stays. */
     default void onRefusal(Revision refused, Revision kept, String why) {}
 
-    /** A node that a move brings cannot be reached. Each reason is told once for each version. */
+    /** A node that a move brings cannot be reached. Each reason is reported once for each version. */
     default void onUnreachableJoiner(Node node, String why) {}
 
     /** A node serves otherwise from now on, for this reason. */

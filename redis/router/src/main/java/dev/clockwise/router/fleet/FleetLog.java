@@ -11,7 +11,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes what happens in a router to the log. Safe for any thread. */
+/** Writes what happens in a router to the log. Thread-safe. */
 public final class FleetLog implements FleetEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
@@ -19,7 +19,7 @@ public final class FleetLog implements FleetEvents {
     @Override
     public void onTopology(Revision revision) {
         if (revision.state() == Revision.State.HOLDING) {
-            return; // clients wait; MoveWaits tells of it afterwards
+            return; // clients wait; MoveWaits reports it afterwards
         }
         if (revision.state() == Revision.State.COPYING) {
             LOG.info(

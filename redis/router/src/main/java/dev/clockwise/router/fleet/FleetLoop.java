@@ -65,7 +65,7 @@ public final class FleetLoop {
 
     /** Knows where commands go. */
     public interface Routes {
-        /** Whether a table sends this command to that node, and at once. The frame stays as it is. */
+        /** Returns true if the queued command still routes to this node and is not held. The frame stays as it is. */
         boolean lead(RoutingTable table, ByteBuf frame, Node node);
     }
 
@@ -259,7 +259,7 @@ public final class FleetLoop {
         return environment.memory();
     }
 
-    /** The environment's chance. */
+    /** The random generator; seeded in simulations. */
     public RandomGenerator random() {
         return environment.random();
     }
@@ -274,7 +274,7 @@ public final class FleetLoop {
         return flush;
     }
 
-    /** From now on somebody is told of each new table, in this loop, before a command is planned by it. From any thread. */
+    /** From now on somebody is informed of each new table, in this loop, before a command is planned by it. From any thread. */
     public void watch(TableWatcher watcher) {
         watchers.add(watcher);
     }

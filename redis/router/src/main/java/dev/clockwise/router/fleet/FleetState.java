@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The nodes of a router: the latest table of them, and how each serves. Changes happen one at a time, and are told in their
- * order; the table is read without a lock. Safe for any thread.
+ * The nodes of a router: the latest table of them, and how each serves. Changes happen one at a time, and are reported in their
+ * order; the table is read without a lock. Thread-safe.
  */
 final class FleetState {
 
@@ -56,7 +56,7 @@ final class FleetState {
     /**
      * Makes a table the present one, if it is newer. Nodes that keep their address keep their health.
      *
-     * @param first runs before the events are told, which may be slow
+     * @param first runs before the events are informed, which may be slow
      */
     synchronized void publish(RoutingTable next, Runnable first) {
         Topology before = table.topology();

@@ -10,7 +10,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
 /**
- * Netty's epoll, mended for half-closed sockets. Netty 4.2.18 removes a socket from epoll when it waits for no event, and
+ * Netty's epoll, fixed for half-closed sockets. Netty 4.2.18 removes a socket from epoll when it waits for no event, and
  * cannot add it again. A half-closed client then loses its replies as soon as a write must wait. Here such a socket stays.
  * It is edge-triggered meanwhile, so a hang-up wakes the thread only once.
  */

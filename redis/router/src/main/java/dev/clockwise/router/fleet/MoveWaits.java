@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures how long commands wait in this router for a move, and logs it after each move. Safe for any thread. */
+/** Measures how long commands wait in this router for a move, and logs it after each move. Thread-safe. */
 public final class MoveWaits {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 

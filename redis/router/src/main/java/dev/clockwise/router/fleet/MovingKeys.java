@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * Says from where to where a key moves between two topologies. Routers and movers both ask here, so they agree. A key
- * moves if its server changes, whatever the ids of the nodes are. Immutable, and safe for any thread.
+ * moves if its server changes, whatever the ids of the nodes are. Immutable, and thread-safe.
  */
 public final class MovingKeys {
 

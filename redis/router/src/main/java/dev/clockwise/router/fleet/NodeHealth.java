@@ -2,7 +2,7 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 
-/** Whether one node serves, by its failures and good checks in a row. Not safe for several threads. */
+/** Whether one node serves, by its failures and good checks in a row. Not thread-safe. */
 final class NodeHealth {
 
     /** Hears of a change. */
@@ -49,7 +49,7 @@ final class NodeHealth {
         }
     }
 
-    /** A connection that had served broke: the node may have restarted, so that this tells no more than the first time. */
+    /** A connection that had served broke: the node may have restarted, so that this reports no more than the first time. */
     void broke(String cause) {
         failed(cause, Math.max(bad, 1));
     }

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What is to be done before a node that was down serves again. Safe for any thread. */
+/** What is to be done before a node that was down serves again. Thread-safe. */
 @FunctionalInterface
 public interface Readmission {
 

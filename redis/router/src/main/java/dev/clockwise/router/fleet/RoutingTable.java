@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a router knows of a topology: where keys belong, and who serves them. A command is planned by one table from its
- * beginning to its end. Immutable, and safe for any thread.
+ * beginning to its end. Immutable, and thread-safe.
  */
 public final class RoutingTable {
 

@@ -13,7 +13,7 @@ final class ConnectionName {
     private final NodeConnection connection;
     private final Dialer dialer;
 
-    /** The version that the node was told last. */
+    /** The version that the node was informed last. */
     private long told = NONE;
 
     /** The version under which a cut handshake was last tried again. */
@@ -33,7 +33,7 @@ final class ConnectionName {
         return dialer.options().name() + ",version:" + version;
     }
 
-    /** The version that the node was told last. */
+    /** The version that the node was informed last. */
     long version() {
         return told;
     }
@@ -50,7 +50,7 @@ final class ConnectionName {
         return told != NONE && before < retried;
     }
 
-    /** The call that tells a new version. If the node is busy, a shared connection tries again later. */
+    /** The call that reports a new version. If the node is busy, a shared connection tries again later. */
     Call change(long version) {
         long before = told;
         return connection.protocol().rename(tell(version), () -> {

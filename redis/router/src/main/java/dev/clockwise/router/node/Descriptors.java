@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The file descriptors that clients may use: for their own sockets, and for connections that they borrow. What the
- * router itself needs is kept back, and is not counted. Safe for any thread.
+ * router itself needs is kept back, and is not counted. Thread-safe.
  */
 public final class Descriptors {
 

@@ -167,7 +167,7 @@ public final class Dialer {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            // The link is told below.
+            // The link is informed below.
         }
 
         @Override

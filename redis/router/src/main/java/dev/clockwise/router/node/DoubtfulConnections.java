@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A router's connections to one server that may still deliver a write whose outcome is unknown. While there is one, no other
- * connection sends anything there, so their number is bounded. All event loops share it. Safe for any thread.
+ * connection sends anything there, so their number is bounded. All event loops share it. Thread-safe.
  */
 public final class DoubtfulConnections {
     private static final Logger LOG = LoggerFactory.getLogger(DoubtfulConnections.class);
@@ -23,7 +23,7 @@ public final class DoubtfulConnections {
         this.server = server;
     }
 
-    /** Call it before a client hears of the failure. The id is null if the server did not tell it. */
+    /** Call it before a client hears of the failure. The id is null if the server did not report it. */
     synchronized void add(@Nullable ConnectionId id) {
         if (id != null) {
             ids.add(id);
@@ -31,7 +31,7 @@ public final class DoubtfulConnections {
         } else if (!warned) {
             warned = true;
             LOG.warn(
-                    "the server at {} does not tell the ids of connections, so a late write may undo a newer one: allow +client|info and +client|kill",
+                    "the server at {} does not report the ids of connections, so a late write may undo a newer one: allow +client|info and +client|kill",
                     server);
         }
     }

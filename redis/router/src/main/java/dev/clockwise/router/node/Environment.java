@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The router's one door to the outside: time, timers, chance and connections. A test replaces it to run the router on a
- * virtual clock and network. Safe for any thread.
+ * The router's entry point to the outside: time, timers, randomness and connections. A test replaces it to run the router on a
+ * virtual clock and network. Thread-safe.
  */
 public interface Environment {
 
@@ -27,7 +27,7 @@ public interface Environment {
         return Memory.UNBOUNDED;
     }
 
-    /** Chance, for the calling thread. */
+    /** Randomness, for the calling thread. */
     RandomGenerator random();
 
     /** The file descriptors that clients may use. */

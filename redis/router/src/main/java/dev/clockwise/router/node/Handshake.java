@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Leads one new channel past the fence of its node, and keeps what the node told. Used in one event loop. */
+/** Runs the handshake of a new channel, and checks the node's fencing version. Used in one event loop. */
 final class Handshake implements HandshakeContext {
     /** How often a router behind a fence looks whether its new table is there. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

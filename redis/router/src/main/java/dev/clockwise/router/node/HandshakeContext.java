@@ -2,9 +2,9 @@ package dev.clockwise.router.node;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A new channel as its {@link NodeProtocol} sees it: what it tells the node, and what it hears back. */
+/** A new channel as its {@link NodeProtocol} sees it: what it notifies the node, and what it hears back. */
 public interface HandshakeContext {
-    /** The run id of a server that does not tell it. */
+    /** The run id of a server that does not report it. */
     String UNKNOWN_RUN = "unknown";
 
     /** Where the node is, with user and password. */
@@ -37,7 +37,7 @@ public interface HandshakeContext {
     /** The server has this run id until it is restarted. */
     void runsAs(String runId);
 
-    /** What {@link #runsAs} has told. */
+    /** What {@link #runsAs} has reported. */
     String runId();
 
     /** The channel may serve under this version or a higher one. */

@@ -119,12 +119,12 @@ public final class NodeConnection {
         return protocol;
     }
 
-    /** How the node knows it; null while it is not connected, or if the node does not tell. */
+    /** How the node knows it; null while it is not connected, or if the node does not report. */
     public @Nullable ConnectionId id() {
         return handshake == null ? null : handshake.id();
     }
 
-    /** The run id of the server; {@link HandshakeContext#UNKNOWN_RUN} while it is not connected, or if the server does not tell. */
+    /** The run id of the server; {@link HandshakeContext#UNKNOWN_RUN} while it is not connected, or if the server does not report. */
     public String runId() {
         return handshake == null ? HandshakeContext.UNKNOWN_RUN : handshake.runId();
     }

@@ -3,7 +3,7 @@ package dev.clockwise.router.node;
 import dev.clockwise.Node;
 
 /**
- * What clients are told of calls that fail at a node. Immutable.
+ * What clients are informed of calls that fail at a node. Immutable.
  *
  * @param node the node
  * @param address where it is

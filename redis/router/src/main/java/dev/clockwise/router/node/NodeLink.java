@@ -40,13 +40,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         /** The node takes bytes again. */
         void writable();
 
-        /** It broke, or was not to be had, for this reason. Is told at most once, and not after {@link #close}. */
+        /** It broke, or was not to be had, for this reason. Is reported at most once, and not after {@link #close}. */
         void lost(NodeLink link, String why);
     }
 
     private static final String REFUSED = "Connection refused";
 
-    /** So many bytes of a dropped message are kept. They tell whose it was. */
+    /** So many bytes of a dropped message are kept. They report whose it was. */
     private static final int HEAD = 1 << 10;
 
     private final Listener listener;
@@ -120,7 +120,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return cut;
     }
 
-    /** Ends it; nothing is told of it any more. */
+    /** Ends it; nothing is notified of it any more. */
     void close() {
         over = true;
         if (outgoing != null) {
@@ -131,7 +131,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Ends it for a reason, which the listener is told, unless it has ended. */
+    /** Ends it for a reason, which the listener is informed, unless it has ended. */
     void lose(String why) {
         if (!over) {
             close();

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a connection must know of the protocol that its node speaks. Safe for any thread. */
+/** What a connection must know of the protocol that its node speaks. Thread-safe. */
 public interface NodeProtocol {
 
     /** Why a node that runs a script does not serve. */
@@ -46,7 +46,7 @@ public interface NodeProtocol {
     /** Whether a reply is an error. */
     boolean isError(ByteBuf reply);
 
-    /** Sends the first calls of a channel. They tell the handshake how it went. */
+    /** Sends the first calls of a channel. They inform the handshake how it went. */
     void startHandshake(HandshakeContext handshake);
 
     /** Writes the fence again if it is lost, over a channel that was accepted. */
@@ -55,7 +55,7 @@ public interface NodeProtocol {
     /** A call that gives the connection another name. {@code busy} hears if the node cannot do that now. */
     Call rename(String name, Runnable busy);
 
-    /** A call that ends another connection at the node. It tells whether that one is surely dead. */
+    /** A call that ends another connection at the node. It reports whether that one is surely dead. */
     Call kill(ConnectionId id, Consumer<Boolean> dead);
 
     /** The variant for connections that carry no command on keys. Neither a fence nor a doubtful connection holds them up. */

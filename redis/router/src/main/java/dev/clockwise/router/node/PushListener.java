@@ -12,6 +12,6 @@ public interface PushListener {
      */
     boolean pushed(ByteBuf message);
 
-    /** The connection has ended for this reason, after its calls. Is told once. */
+    /** The connection has ended for this reason, after its calls. Is reported once. */
     void over(String why);
 }

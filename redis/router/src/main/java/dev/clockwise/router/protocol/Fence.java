@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /**
  * The version below which a server lets no router or mover in. It is kept under a reserved key as {@code VERSION RUN CHECK}.
  *
- * <p>The run id shows whether the server was restarted since, perhaps with an old fence. The check digits tell a true fence
+ * <p>The run id shows whether the server was restarted since, perhaps with an old fence. The check digits distinguish a true fence
  * from what a client's script wrote. Any other value counts as no fence. Only {@link FenceCheck#keep} removes a value with
  * right check digits. Stateless.
  */

@@ -22,7 +22,7 @@ final class FenceCheck {
         this.fence = Fence.versionOf(found);
     }
 
-    /** Reads the fence, and tells the handshake what follows from it. The name must have been sent before. */
+    /** Reads the fence, and informs the handshake what follows from it. The name must have been sent before. */
     static void obey(HandshakeContext handshake) {
         CompletableFuture<?> unused = read(handshake).whenComplete((check, problem) -> {
             if (problem != null) {
@@ -112,7 +112,7 @@ final class FenceCheck {
 
     private static void refuse(HandshakeContext handshake, InternalCommand.Failed failed) {
         if (!failed.wasAnswered()) {
-            return; // the connection tells why it was lost
+            return; // the connection reports why it was lost
         }
         if (failed.error().startsWith("BUSY ")) {
             handshake.busy();
@@ -120,7 +120,7 @@ final class FenceCheck {
             handshake.refused(
                     "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
         } else {
-            handshake.refused("it does not tell its fence (GETRANGE " + Fence.KEY + " answered -"
+            handshake.refused("it does not report its fence (GETRANGE " + Fence.KEY + " answered -"
                     + Failure.shown(failed.error()) + ")");
         }
     }
@@ -152,7 +152,7 @@ final class FenceCheck {
                 });
     }
 
-    /** A remote store may be away for this router alone, while a mover reaches it. A file is away for all. */
+    /** A remote store may be unreachable for this router alone, while a mover reaches it. A file is unreachable for all. */
     private void withoutStore() {
         if (handshake.role() == Role.MOVER || (handshake.hasRemoteStore() && !(hidesRun() && fence != Fence.NONE))) {
             handshake.refused("it has lost its fence, and the store of the topology cannot be read:"
@@ -162,7 +162,7 @@ final class FenceCheck {
         }
     }
 
-    /** A router writes the fence for the time when its store is away, or to correct it. Gives {@code stored}, and never fails. */
+    /** A router writes the fence for the time when its store is unreachable, or to correct it. Returns {@code stored}, and never fails. */
     private CompletableFuture<Long> write(long stored) {
         if (!needsWriting() || handshake.role() != Role.ROUTER) {
             return CompletableFuture.completedFuture(stored);

@@ -155,7 +155,7 @@ public enum RedisProtocol implements NodeProtocol {
             if (refusal.isEmpty() || refusal.startsWith("BUSY ")) {
                 return CompletableFuture.<@Nullable String>completedFuture(refusal.isEmpty() ? null : RUNS_SCRIPT);
             }
-            // This tells whether a connection exists, and needs no rights of an admin.
+            // This reports whether a connection exists, and needs no rights of an admin.
             return errorOf(control, "CLIENT", "TRACKING", "ON", "REDIRECT", Long.toString(id.id()))
                     .<@Nullable String>thenApply(error -> error.contains("does not exist")
                             ? null
@@ -228,7 +228,7 @@ public enum RedisProtocol implements NodeProtocol {
                 words);
     }
 
-    /** A failure needs no handling here: the connection tells why it was lost. */
+    /** A failure needs no handling here: the connection reports why it was lost. */
     private static Call call(Consumer<String> then, String... words) {
         return new OwnCall(
                 InternalCommand.frame(words),

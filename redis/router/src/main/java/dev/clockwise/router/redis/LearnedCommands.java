@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commands that a router knows: those of Redis 7, and those that its nodes tell of, such as those of modules. Each
+ * The commands that a router knows: those of Redis 7, and those that its nodes report, such as those of modules. Each
  * node is asked once for its commands when a topology first has it, on a connection of its own, and again until it can be
  * reached; its answer is read in another thread than those that serve clients. A node whose answer is an error, no list,
- * or longer than {@value #MOST_BYTES} bytes teaches nothing, which is logged. Safe for any thread.
+ * or longer than {@value #MOST_BYTES} bytes teaches nothing, which is logged. Thread-safe.
  */
 final class LearnedCommands {
 
@@ -100,7 +100,7 @@ final class LearnedCommands {
             if (value instanceof Value.Values) {
                 learn(node, value);
             } else if (value instanceof Value.Error error) {
-                LOG.info("node {} tells no commands of its own: {}", node.quotedId(), line(error.text()));
+                LOG.info("node {} reports no commands of its own: {}", node.quotedId(), line(error.text()));
             } else {
                 teachesNothing(node, "its answer was no list");
             }

@@ -10,7 +10,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** What the router answers itself. Safe for any thread. */
+/** What the router answers itself. Thread-safe. */
 final class LocalCommands {
 
     /** What a client gets whose name is none. */

@@ -9,7 +9,7 @@ import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** AUTH and HELLO: who a client is, and what it speaks. Passwords are neither kept nor told. Safe for any thread. */
+/** AUTH and HELLO: who a client is, and what it speaks. Passwords are neither kept nor reported. Thread-safe. */
 final class Login {
 
     /** What a client gets that has to log in first. */

@@ -132,7 +132,7 @@ public final class RedisClient extends ClientSession {
         name = "";
     }
 
-    /** Tells the client of its own mistake, after the replies that it waits for, and ends. */
+    /** Notifies the client of its own mistake, after the replies that it waits for, and ends. */
     public void refuse(String error) {
         endWith("ERR " + error);
     }

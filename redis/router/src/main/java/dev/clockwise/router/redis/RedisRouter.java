@@ -16,7 +16,7 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
 import java.time.Duration;
 
-/** Puts a router together: the fleet, the key policy, and what its event loops share. Safe for any thread. */
+/** Puts a router together: the fleet, the key policy, and what its event loops share. Thread-safe. */
 public final class RedisRouter implements AutoCloseable {
     private final KeyPolicy policy;
     private final Fleet fleet;

@@ -116,7 +116,7 @@ final class ReplyJoins {
         return ValueParser.elements(reply);
     }
 
-    /** If all are errors, the most telling one: a node whose script cannot be killed matters more than the idle ones. */
+    /** If all are errors, the most useful one: a node whose script cannot be killed matters more than the idle ones. */
     private static ByteBuf firstGood(ByteBuf[] replies) {
         ByteBuf good = first(replies, false);
         if (good != null) {

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives a node that joins or restarts the scripts and functions that the others have. Redis cannot list its scripts, so the
- * router remembers those of SCRIPT LOAD. Functions are read from other nodes. Any thread may tell of scripts; the rest runs in
+ * router remembers those of SCRIPT LOAD. Functions are read from other nodes. Any thread may report scripts; the rest runs in
  * one event loop.
  */
 final class Scripts implements TableWatcher {
@@ -66,7 +66,7 @@ final class Scripts implements TableWatcher {
         present.activeOrJoining().forEach(this::connected);
     }
 
-    /** A new run id tells that the server has restarted. */
+    /** A new run id reports that the server has restarted. */
     @Override
     public void connected(Node node) {
         for (NodeConnection connection : loop.shared(node)) {
@@ -195,7 +195,7 @@ final class Scripts implements TableWatcher {
         return known;
     }
 
-    /** Nobody knows which of two codes is newer. So a library that differs is only told: it is not copied or replaced. */
+    /** Nobody knows which of two codes is newer. So a library that differs is only reported: it is not copied or replaced. */
     private CompletableFuture<Void> carryFunctions(Map<String, Map<Value.Text, Node>> known, Node to) {
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -234,7 +234,7 @@ final class Scripts implements TableWatcher {
                 throw failed;
             }
             if (!failed.error().startsWith("ERR unknown")) { // Redis 6.2 has no functions
-                LOG.info("node {} does not tell its functions: {}", from.quotedId(), Failure.shown(failed.error()));
+                LOG.info("node {} does not report its functions: {}", from.quotedId(), Failure.shown(failed.error()));
             }
             return Map.of();
         });

@@ -2,7 +2,7 @@ package dev.clockwise.router.redis;
 
 import java.util.function.Consumer;
 
-/** Who may use a router. Safe for any thread. */
+/** Who may use a router. Thread-safe. */
 public interface Users {
 
     /** No users: whoever connects may do what the router allows. */
@@ -36,7 +36,7 @@ public interface Users {
      *
      * @param password as it came
      * @param address from where, as text, with the port
-     * @param told is told once, in any thread, before this returns or after
+     * @param told is reported once, in any thread, before this returns or after
      */
     void check(String user, byte[] password, String address, Consumer<Verdict> told);
 }

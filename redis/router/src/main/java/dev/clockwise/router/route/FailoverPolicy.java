@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The key policy for nodes that are down: the next node of a key's preference list stands in. No stale value is served
  * later. A key that is written at a stand-in lives there only for a short while, and both nodes forget it before its
- * owner serves again. Under fail-fast no node is ever out, so owners always serve. Safe for any thread.
+ * owner serves again. Under fail-fast no node is ever out, so owners always serve. Thread-safe.
  */
 public final class FailoverPolicy implements KeyPolicy, Readmission {
 

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Which keys of one node that is out were written at others. It remembers at most {@value #MOST_KEYS} keys and
  * {@value #MOST_BYTES} bytes, and the keys of all nodes take at most a quarter of the heap. Beyond that it knows only where
- * keys were written, so the node must be flushed. Safe for any thread.
+ * keys were written, so the node must be flushed. Thread-safe.
  */
 final class FailoverWrites {
 

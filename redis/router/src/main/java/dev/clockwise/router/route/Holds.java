@@ -5,7 +5,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 
 /**
  * The key policy for moves. During the switch all commands on moving keys wait: reads too, because another router may have
- * switched already. While a big key is copied, only its writes wait. Safe for any thread.
+ * switched already. While a big key is copied, only its writes wait. Thread-safe.
  */
 public final class Holds implements KeyPolicy {
     static final String OVERDUE = "TRYAGAIN a move holds these keys past its deadline, and this router cannot end it:"

@@ -3,7 +3,7 @@ package dev.clockwise.router.route;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.RoutingTable;
 
-/** Says who serves a key now: its owner, another node, or nobody. Only the {@link Planner} asks. Safe for any thread. */
+/** Says who serves a key now: its owner, another node, or nobody. Only the {@link Planner} asks. Thread-safe. */
 public interface KeyPolicy {
 
     /** How a command uses a key. */

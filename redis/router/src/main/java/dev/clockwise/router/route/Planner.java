@@ -133,7 +133,7 @@ public final class Planner {
                 && Endpoint.of(server(table, policy, key, use)).equals(Endpoint.of(node));
     }
 
-    /** The node that serves a key now; {@link Node#NONE} if none does. Safe for any thread. */
+    /** The node that serves a key now; {@link Node#NONE} if none does. Thread-safe. */
     public static Node server(RoutingTable table, KeyPolicy policy, byte[] key, KeyPolicy.Use use) {
         Node owner = table.placement().owner(key);
         if (owner.isNone() || policy.ownersServe(table)) {

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 /**
  * Commands that belong together, as forms with places for what is drawn: K is a key of the family, V a value, I a whole
  * number, N a small one, F a number with decimals, X a field or member, T a time to live, A a time to come.
- * Left out is what the router answers in its own way, what has no order, and what tells the time.
+ * Left out is what the router answers in its own way, what has no order, and what reports the time.
  */
 enum CommandFamily {
     KEYS(

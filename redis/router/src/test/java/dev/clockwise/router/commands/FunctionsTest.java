@@ -13,7 +13,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes get the functions that they lack. Other code under the same name is told, and never spread. */
+/** Nodes get the functions that they lack. Other code under the same name is reported, and never spread. */
 class FunctionsTest extends OnTwoServers {
 
     @BeforeEach

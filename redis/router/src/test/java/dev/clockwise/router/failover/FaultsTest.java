@@ -175,7 +175,7 @@ class FaultsTest {
                 () -> proxy.become(Fault.NONE));
     }
 
-    /** An element for a client that waits may be gone with its node: it is told so, and is served when it asks again. */
+    /** An element for a client that waits may be gone with its node: it is reported so, and is served when it asks again. */
     @Test
     void whoWaitsAtANodeThatIsLostIsTold() throws Exception {
         String key = keyOf("a");
@@ -212,7 +212,7 @@ class FaultsTest {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** The node begins to hear after the client was told of the failure: nothing must be done late. */
+    /** The node begins to hear after the client was informed of the failure: nothing must be done late. */
     @Test
     void aTransactionOfWhichACommandFailedIsNotDone() throws Exception {
         String key = keyOf("a");

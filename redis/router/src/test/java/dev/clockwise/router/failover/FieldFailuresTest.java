@@ -104,7 +104,7 @@ class FieldFailuresTest {
             assertThat(second).startsWith("-").contains(gone);
             assertNobodyElseHolds(key);
             proxies.get(0).become(Fault.NONE);
-            /* What was deaf may yet hear what was sent to it, where the client was told that nobody knows. */
+            /* What was deaf may yet hear what was sent to it, where the client was informed that nobody knows. */
             assertThat(served("GET " + key)).isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
             assertThat(client.ask("SET " + key + " 3")).isEqualTo("+OK\r\n");
             proxies.get(0).become(fault);

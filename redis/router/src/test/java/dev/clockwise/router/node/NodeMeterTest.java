@@ -50,7 +50,7 @@ class NodeMeterTest {
         assertThat(meter.receivedBytes()).isEqualTo(20);
     }
 
-    /** What blocks at a node tells nothing of how fast it replies. */
+    /** What blocks at a node reports nothing of how fast it replies. */
     @Test
     void callsThatMayTakeLongAreCountedButNotTimed() {
         for (boolean blocks : new boolean[] {true, false}) {

@@ -70,7 +70,7 @@ class PubSubConformanceTest {
                 "channels in RESP" + version, CASES, PubSubConformanceTest::lines, lines -> compare(lines, version));
     }
 
-    /** Each node tells of its own keys, wherever the channel's name would belong. */
+    /** Each node reports its own keys, wherever the channel's name would belong. */
     @Test
     void nodesTellOfTheirOwnKeys() throws IOException {
         for (RedisServer node : nodes) {

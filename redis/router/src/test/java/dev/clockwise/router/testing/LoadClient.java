@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A client that pipelines commands, each of which only one reply fits: values name the client and the key. It remembers
- * what it was told, and stops at the first reply that cannot be true.
+ * what it was reported, and stops at the first reply that cannot be true.
  */
 public final class LoadClient implements Runnable {
 
@@ -233,7 +233,7 @@ public final class LoadClient implements Runnable {
         }));
     }
 
-    /** What a reply tells, which is a good one or an error that the rules know. */
+    /** What a reply reports, which is a good one or an error that the rules know. */
     private Known outcome(String key, String line, String reply, boolean good) {
         if (good) {
             tally.acknowledged++;
@@ -252,7 +252,7 @@ public final class LoadClient implements Runnable {
         return Known.NOT_DONE;
     }
 
-    /** What a client was told, in numbers. */
+    /** What a client was informed, in numbers. */
     public static final class Tally {
         private long acknowledged;
         private long notDone;
@@ -307,7 +307,7 @@ public final class LoadClient implements Runnable {
         return tally;
     }
 
-    /** Compares what is there with what it was told; once its thread has ended. */
+    /** Compares what is there with what it was reported; once its thread has ended. */
     public void audit() throws IOException {
         for (Map.Entry<String, Known> set : sets.entrySet()) {
             String key = set.getKey();

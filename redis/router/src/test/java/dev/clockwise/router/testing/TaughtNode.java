@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A node of a test that speaks as much RESP as it needs to tell commands of its own, and to note which of them came. */
+/** A node of a test that speaks as much RESP as it needs to report commands of its own, and to note which of them came. */
 public final class TaughtNode implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -17,7 +17,7 @@ import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 import org.slf4j.helpers.SubstituteLogger;
 
-/** The log of these tests. It prints nothing, and keeps the router's last warnings. Safe for any thread. */
+/** The log of these tests. It prints nothing, and keeps the router's last warnings. Thread-safe. */
 public final class Warnings extends NOP_FallbackServiceProvider {
     private static final int MOST = 100;
     private static final Deque<String> LAST = new ArrayDeque<>();

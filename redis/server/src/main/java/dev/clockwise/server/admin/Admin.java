@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Answers operators over HTTP, and serves the page. It changes nothing in the router or its nodes.
- * Operators and the page have a {@link Lane} each, so neither waits for the other. Safe for any thread.
+ * Operators and the page have a {@link Lane} each, so neither waits for the other. Thread-safe.
  */
 public final class Admin implements AutoCloseable {
 
@@ -172,7 +172,7 @@ public final class Admin implements AutoCloseable {
             answer = Answer.error(400, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("a fault of the admin at {}", new QueryStringDecoder(request.uri()).rawPath(), e);
-            answer = Answer.error(500, "a fault of the admin, which its log tells");
+            answer = Answer.error(500, "a fault of the admin, which its log explains");
         }
         return response(request, answer);
     }

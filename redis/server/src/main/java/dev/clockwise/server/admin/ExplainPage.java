@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The whole way of a key, as {@code clockwise explain --json} tells it, and how the nodes of its list stand. */
+/** The whole way of a key, as {@code clockwise explain --json} reports it, and how the nodes of its list stand. */
 final class ExplainPage implements Page {
 
     private static final String USAGE = "name a key: /explain?key=user:42, bytes as %ff, or keyBase64=dXNlcjo0Mg==";

@@ -8,7 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Who may ask, and how. Safe for any thread. */
+/** Who may ask, and how. Thread-safe. */
 final class Gate {
 
     private static final String SCHEME = "Bearer ";

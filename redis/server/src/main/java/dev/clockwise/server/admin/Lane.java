@@ -2,7 +2,7 @@ package dev.clockwise.server.admin;
 
 import java.util.concurrent.Semaphore;
 
-/** Pages that take turns with each other, and with no page of another lane. Safe for any thread. */
+/** Pages that take turns with each other, and with no page of another lane. Thread-safe. */
 final class Lane {
 
     private final Semaphore turns;

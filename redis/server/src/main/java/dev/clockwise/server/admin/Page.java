@@ -1,6 +1,6 @@
 package dev.clockwise.server.admin;
 
-/** What is at a path. Safe for any thread. */
+/** What is at a path. Thread-safe. */
 interface Page {
 
     /**

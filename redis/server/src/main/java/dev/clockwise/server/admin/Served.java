@@ -3,7 +3,7 @@ package dev.clockwise.server.admin;
 import dev.clockwise.server.RedisListener;
 import java.util.List;
 
-/** What an admin tells about: clusters of distinct names, one at least. Immutable, and safe for any thread. */
+/** What an admin reports about: clusters of distinct names, one at least. Immutable, and thread-safe. */
 public final class Served {
 
     private final String version;

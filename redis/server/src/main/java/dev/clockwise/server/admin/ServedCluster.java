@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A cluster that an admin tells about.
+ * A cluster that an admin reports about.
  *
  * @param name what it is called
  * @param port where its clients connect

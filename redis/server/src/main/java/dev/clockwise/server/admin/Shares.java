@@ -4,7 +4,7 @@ import dev.clockwise.Balance;
 import dev.clockwise.router.fleet.RoutingTable;
 import org.jspecify.annotations.Nullable;
 
-/** The shares of the nodes of the latest view that was asked for. Safe for any thread. */
+/** The shares of the nodes of the latest view that was asked for. Thread-safe. */
 final class Shares {
 
     private @Nullable RoutingTable table;

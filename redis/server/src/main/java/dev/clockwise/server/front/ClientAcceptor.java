@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
-/** Connects each client that passed the {@link ClientFilter} to a router. Its state is safe for any thread. */
+/** Connects each client that passed the {@link ClientFilter} to a router. Its state is thread-safe. */
 public final class ClientAcceptor extends ChannelInitializer<Channel> {
 
     /** What the clients of one event loop share. */

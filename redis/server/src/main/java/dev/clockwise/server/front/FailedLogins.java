@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * Counts wrong passwords by address. After {@value #MOST}, it is slowed. One is forgiven in three seconds. Of IPv6 the network
  * of 64 bits counts, because whoever has one address has all of them. Keeps the latest {@value #ADDRESSES} addresses.
- * Safe for any thread.
+ * Thread-safe.
  */
 final class FailedLogins {
 

@@ -82,7 +82,7 @@ public final class PasswordHash {
                     return new PasswordHash(iterations, salt, hash);
                 }
             } catch (IllegalArgumentException e) {
-                // No base64: told below.
+                // No base64: reported below.
             }
         }
         throw new IllegalArgumentException(
@@ -117,7 +117,7 @@ public final class PasswordHash {
         return "pbkdf2-sha256:" + iterations + ":" + base64.encodeToString(salt) + ":" + base64.encodeToString(hash);
     }
 
-    /** Does not tell the hash, so that logs do not either. */
+    /** Does not report the hash, so that logs do not either. */
     @Override
     public String toString() {
         return "a password's hash";

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * Users with passwords. An executor makes the slow hashes, never an event loop. Verdicts are remembered by a fast keyed
  * hash, so the same name and password cost one slow hash only.
  *
- * <p>After too many different wrong passwords, an address is slowed: each of its verdicts is told after a pause. Logins
- * that need a slow hash wait in the line of their address, and the lines take turns. Safe for any thread.
+ * <p>After too many different wrong passwords, an address is slowed: each of its verdicts is reported after a pause. Logins
+ * that need a slow hash wait in the line of their address, and the lines take turns. Thread-safe.
  */
 public final class PasswordUsers implements Users {
 
@@ -77,7 +77,7 @@ public final class PasswordUsers implements Users {
      * Users.
      *
      * @param users at least one, of distinct names
-     * @param executor makes hashes; what it rejects is told to be too much
+     * @param executor makes hashes; what it rejects is reported to be too much
      * @param refusals counts wrong passwords
      */
     public PasswordUsers(List<User> users, Executor executor, Refusals refusals) {
@@ -174,7 +174,7 @@ public final class PasswordUsers implements Users {
         }
     }
 
-    /** Gives the executor the first login of a line that still needs a slow hash. */
+    /** Returns the executor the first login of a line that still needs a slow hash. */
     private void advance(String network, Queue<Attempt> line) {
         while (!line.isEmpty()) {
             Attempt first = line.element();

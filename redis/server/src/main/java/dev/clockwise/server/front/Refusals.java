@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How many clients of a listener were refused or closed, since it started. Safe for any thread. */
+/** How many clients of a listener were refused or closed, since it started. Thread-safe. */
 public final class Refusals {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
@@ -23,12 +23,12 @@ public final class Refusals {
         }
     }
 
-    /** One more, whom somebody else tells of. */
+    /** One more, whom somebody else reports. */
     void add(Refusal refusal) {
         adder(refusal).increment();
     }
 
-    /** One more, who came from this address: the log tells of it. */
+    /** One more, who came from this address: the log reports it. */
     void add(Refusal refusal, @Nullable SocketAddress from) {
         add(refusal);
         LOG.warn("the client at {} was refused or closed: {}", text(from), refusal.words());

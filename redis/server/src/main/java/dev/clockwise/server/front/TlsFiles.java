@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * TLS 1.2 and 1.3 by a certificate with its chain and the key of it, both in PEM, the key unencrypted in PKCS #8. When the
- * files change they are read again for connections that come; what was good stays until both fit together. Safe for any
- * thread.
+ * files change they are read again for connections that come; what was good stays until both fit together. Thread-safe.
  */
 public final class TlsFiles {
 
@@ -33,7 +32,7 @@ public final class TlsFiles {
     private byte[] keyRead;
     private volatile SslContext context;
 
-    /** Why the files could not be read or used when they were last looked at; empty where nothing is new to be told. */
+    /** Why the files could not be read or used when they were last looked at; empty where nothing is new to be reported. */
     private String wrong = "";
 
     private TlsFiles(Path certificate, Path key) throws IOException {
@@ -47,7 +46,7 @@ public final class TlsFiles {
     /**
      * TLS by these files.
      *
-     * @throws IOException if one cannot be read, or they are no pair; told in one line
+     * @throws IOException if one cannot be read, or they are no pair; reported in one line
      */
     public static TlsFiles open(Path certificate, Path key) throws IOException {
         return new TlsFiles(certificate, key);

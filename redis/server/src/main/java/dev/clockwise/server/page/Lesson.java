@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 
 /**
  * The small world that the scenes teach with: the nodes A to E, the keys {@code user:0}, {@code user:1}, …, and the ring
- * that many articles use. It has nothing to do with the nodes that a router serves. Safe for any thread.
+ * that many articles use. It has nothing to do with the nodes that a router serves. Thread-safe.
  */
 public final class Lesson {
 

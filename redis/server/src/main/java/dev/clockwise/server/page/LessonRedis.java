@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A real Redis that plays the lesson's node D. It starts with the first run, and no router sends it a key. Runs take
- * turns, and each begins with an empty server. A run returns a writer of what Redis answered. Safe for any thread.
+ * turns, and each begins with an empty server. A run returns a writer of what Redis answered. Thread-safe.
  */
 public final class LessonRedis implements AutoCloseable {
 

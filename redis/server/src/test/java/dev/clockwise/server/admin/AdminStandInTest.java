@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What an admin tells while a node is down and another stands in for it. */
+/** What an admin reports while a node is down and another stands in for it. */
 @Tag("long")
 class AdminStandInTest {
 
@@ -74,7 +74,7 @@ class AdminStandInTest {
         return router().get("servedBy").asString();
     }
 
-    /** How {@code /topology} tells that a node stands. */
+    /** How {@code /topology} reports that a node stands. */
     private JsonNode told(String id) throws Exception {
         for (JsonNode node : fleet.json("/topology").get("nodes")) {
             if (node.get("id").asString().equals(id)) {

@@ -138,7 +138,7 @@ final class ManyRouters implements AutoCloseable {
         patiently().until(() -> routers.stream().allMatch(router -> router.serves(version)));
     }
 
-    /** Waits until so many routers say that their store is away, and the others serve a version. */
+    /** Waits until so many routers say that their store is unreachable, and the others serve a version. */
     void awaitAway(int count, long version) {
         patiently()
                 .until(() -> routers.stream().filter(Router::missesStore).count() == count

@@ -6,8 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command, or a subcommand of one: what it does to which keys, and how it is served. Immutable, and safe for any
- * thread.
+ * A command, or a subcommand of one: what it does to which keys, and how it is served. Immutable, and thread-safe.
  */
 public final class CommandSpec {
 
@@ -77,7 +76,7 @@ public final class CommandSpec {
         return kind;
     }
 
-    /** What a request of it does to its keys: a SET that depends on the key's value, or tells it, modifies it. */
+    /** What a request of it does to its keys: a SET that depends on the key's value, or reports it, modifies it. */
     public CommandKind kind(Request request) {
         if (kind != CommandKind.OVERWRITE || !name().equals("set")) {
             return kind;

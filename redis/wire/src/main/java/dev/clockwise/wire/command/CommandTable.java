@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that a router knows. Immutable, and safe for any thread; some hundred bytes a command.
+ * The commands that a router knows. Immutable, and thread-safe; some hundred bytes a command.
  *
  * <p>A request is looked at in this order: which command it {@link #find asks for}, else {@link #unknown the error};
  * whether its number of arguments is {@link CommandSpec#accepts accepted}, else {@link CommandSpec#arityError the
@@ -95,7 +95,7 @@ public final class CommandTable {
     }
 
     /**
-     * This table and the commands of a node that it does not know: those whose keys the node tells are sent to the node
+     * This table and the commands of a node that it does not know: those whose keys the node reports are sent to the node
      * of these, the others are refused by name. The commands of Redis 7 only gain options. Where nodes say differently
      * where the keys of a learned command are, it is refused by name from then on; where they differ in how many
      * arguments it has, the fewest that one of them accepts are enough. No more than {@value #MOST_LEARNED} are learned.

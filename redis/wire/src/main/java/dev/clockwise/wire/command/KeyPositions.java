@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which arguments of a request are keys; to be used for one request after another. 4 bytes a key, and at most 64 KiB
- * once the next request is looked at. Not safe for several threads.
+ * once the next request is looked at. Not thread-safe.
  */
 public final class KeyPositions {
 

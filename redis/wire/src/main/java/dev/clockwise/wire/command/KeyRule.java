@@ -3,7 +3,7 @@ package dev.clockwise.wire.command;
 import dev.clockwise.wire.resp.Request;
 
 /**
- * How the keys of a command are found. Where Redis' own rules do not tell them all, or mistake an option's value for a
+ * How the keys of a command are found. Where Redis' own rules do not report them all, or mistake an option's value for a
  * keyword, its options are read as the command itself reads them.
  */
 enum KeyRule {

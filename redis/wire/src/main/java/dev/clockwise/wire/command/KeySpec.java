@@ -59,7 +59,7 @@ record KeySpec(Begin begin, String keyword, int from, Find find, List<Integer> n
         }
     }
 
-    /** The rule of a server that tells but the first key, the last one, and the step. */
+    /** The rule of a server that reports but the first key, the last one, and the step. */
     static KeySpec range(int first, int last, int step) {
         if (last >= 0 && last < first) {
             throw new IllegalArgumentException("the last key is before the first (" + last + " < " + first + ")");
@@ -78,7 +78,7 @@ record KeySpec(Begin begin, String keyword, int from, Find find, List<Integer> n
         return flags.contains("not_key");
     }
 
-    /** Whether this tells all the keys it is about. */
+    /** Whether this reports all the keys it is about. */
     boolean isWhole() {
         return begin != Begin.UNKNOWN && find != Find.UNKNOWN && !flags.contains("incomplete");
     }

@@ -7,8 +7,7 @@ import io.netty.util.ByteProcessor;
 import java.util.Locale;
 
 /**
- * Finds the ends of lines in bytes that arrive a few at a time, looking for them at each byte once. Not safe for several
- * threads.
+ * Finds the ends of lines in bytes that arrive a few at a time, looking for them at each byte once. Not thread-safe.
  */
 final class LineScan {
 

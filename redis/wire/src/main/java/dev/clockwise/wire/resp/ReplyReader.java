@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * types are refused: Redis sends none.
  *
  * <p>Bytes may arrive in any pieces: frames and errors are the same. The bytes of blobs are not looked at, and memory is
- * constant. After a breach of the protocol the reader only repeats it. Not safe for several threads.
+ * constant. After a breach of the protocol the reader only repeats it. Not thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP 2 and 3</a>
  */

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * A request as it came: a frame of bytes, and where its arguments lie in it. The first argument is the command's name.
- * Whoever has it releases it. Not safe for several threads.
+ * Whoever has it releases it. Not thread-safe.
  */
 public final class Request {
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * lines, however few arrive at a time; the bytes of arguments are not looked at. 8 bytes of memory an argument. Breaches
  * of the protocol have the words of Redis, which it says behind {@code ERR Protocol error: }; after one the reader only
  * repeats it. Stricter than Redis, it requires a line feed behind each carriage return, both behind an argument, and
- * inline commands without zero bytes. Not safe for several threads.
+ * inline commands without zero bytes. Not thread-safe.
  */
 public final class RequestReader {
 

@@ -6,8 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Writes values to a buffer in the version of RESP that its reader speaks; what RESP 2 does not know is written as
- * Redis does: a map as an array of keys and values, a push message as an array. Not
- * safe for several threads.
+ * Redis does: a map as an array of keys and values, a push message as an array. Not thread-safe.
  */
 public final class RespWriter {
 
@@ -77,7 +76,7 @@ public final class RespWriter {
         return blob(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Text for people, which RESP 3 tells from other strings. */
+    /** Text for people, which RESP 3 distinguishes from other strings. */
     public RespWriter text(String text) {
         if (!three) {
             return blob(text);

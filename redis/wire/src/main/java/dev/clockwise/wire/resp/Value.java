@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A reply that was read: for what a program asks itself, not for what it passes on. Immutable but for the arrays of
- * bytes, and safe for any thread.
+ * bytes, and thread-safe.
  */
 @SuppressWarnings("JavaLangClash") // its kinds are named with it: Value.Error
 public sealed interface Value {
