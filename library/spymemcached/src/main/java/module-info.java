@@ -1,5 +1,5 @@
 /** A spymemcached client that follows a topology. */
-@SuppressWarnings({"requires-transitive-automatic"}) // that library has no module descriptor
+@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // that library has no module descriptor
 module dev.clockwise.spymemcached {
     requires transitive dev.clockwise.topology;
     requires transitive spymemcached;

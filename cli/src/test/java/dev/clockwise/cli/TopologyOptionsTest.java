@@ -122,7 +122,7 @@ class TopologyOptionsTest {
                                 + " cache1.example.com/10.0.0.1:11211; nothing was built\n");
     }
 
-    /** A configuration of another system is reported from a document. */
+    /** A configuration of another system is distinguished from a document. */
     @ParameterizedTest
     @ValueSource(strings = {"owner", "adopt"})
     void aConfigurationIsImportedFirst(String verb) {

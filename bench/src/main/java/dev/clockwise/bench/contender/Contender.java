@@ -54,7 +54,7 @@ public interface Contender {
         return 0;
     }
 
-    /** The greatest share over the mean share, where it can be reported exactly. */
+    /** The greatest share over the mean share, where it can be computed exactly. */
     default OptionalDouble exactMaxOverMean() {
         return OptionalDouble.empty();
     }

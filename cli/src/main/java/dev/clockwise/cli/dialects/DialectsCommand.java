@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code clockwise dialects}: by whose rules keys can be placed, and what each must be reported. */
+/** {@code clockwise dialects}: by whose rules keys can be placed, and the parameters of each. */
 @Command(
         name = "dialects",
         description = {

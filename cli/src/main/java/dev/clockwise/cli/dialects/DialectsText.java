@@ -27,7 +27,7 @@ final class DialectsText {
         }
     }
 
-    /** One of them, with all that it must be reported. */
+    /** One of them, with all its parameters. */
     static void show(Dialect dialect, Terminal terminal) {
         head(dialect, terminal);
         terminal.line();

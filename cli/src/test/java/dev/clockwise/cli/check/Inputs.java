@@ -76,7 +76,7 @@ final class Inputs {
         return this;
     }
 
-    /** Accesses: each text once for each time that is reported. */
+    /** Accesses: each text once for each of its accesses. */
     Inputs accesses(Iterable<String> accesses) {
         KeyCounter survey = new KeyCounter(placement);
         for (String access : accesses) {

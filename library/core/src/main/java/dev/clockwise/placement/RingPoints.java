@@ -17,7 +17,7 @@ final class RingPoints {
     private static final int DIGIT_BITS = 11;
     private static final int DIGITS = 1 << DIGIT_BITS;
 
-    /** So many upper bits report nearly all hashes of a ring apart. */
+    /** So many upper bits distinguish nearly all hashes of a ring. */
     private static final int SORTED_BITS = 2 * DIGIT_BITS;
 
     private final ActiveNodes members;

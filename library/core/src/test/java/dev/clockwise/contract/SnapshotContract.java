@@ -29,7 +29,7 @@ public interface SnapshotContract extends PlacementSubject {
         }
     }
 
-    /** What a reader was reported. */
+    /** What a reader saw. */
     record Answer(long epoch, int key, String owner, List<String> list) {}
 
     @Test

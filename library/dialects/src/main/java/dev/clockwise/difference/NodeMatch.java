@@ -37,7 +37,7 @@ public final class NodeMatch {
      */
     public record Pair(Node matched, Node other, String by) {
 
-        /** Whether the ids are not the same, and the address of one of them reported. */
+        /** Whether the ids are not the same, and the address of one of them explained it. */
         public boolean isByAddress() {
             return by.equals(ADDRESS);
         }

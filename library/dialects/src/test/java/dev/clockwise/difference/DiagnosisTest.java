@@ -335,7 +335,7 @@ class DiagnosisTest {
         assertThat(other.name()).isEqualTo("server");
         assertThat(other.side()).isEqualTo(Side.RIGHT);
         assertThat(other.right()).contains("its id is hashed, not its address 10.0.0.");
-        // The boundary is the rest of what reports the two systems apart.
+        // The boundary is the rest of what distinguishes the two systems.
         Diagnosis both = Diagnosis.of(left, dialect("spymemcached-ketama"));
         assertThat(both.causes().stream().map(cause -> cause.change().name())).containsExactly("server", "boundary");
         assertThat(both.isWhole()).isTrue();

@@ -14,7 +14,7 @@ final class HaproxyKeywords {
 
     private HaproxyKeywords() {}
 
-    /** Reports a pool of a line that is left out of it. */
+    /** Warns a pool of a line that is left out of it. */
     static void tell(Pool pool, List<Word> line, List<Word> balance) {
         Word first = line.get(0);
         String second = line.size() > 1 ? line.get(1).text().replaceFirst("\\(.*", "") : "";

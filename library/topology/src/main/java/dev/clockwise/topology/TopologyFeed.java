@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class TopologyFeed implements AutoCloseable {
 
     /*
-     * A listener's progress is the state that it was reported last. Whoever changes the state raises `pending`; the one who
+     * A listener's progress is the state that it saw last. Whoever changes the state raises `pending`; the one who
      * raised it from zero notifies all listeners whatever they have not heard, until `pending` has not moved meanwhile. So
      * reporting needs no lock and no queue, and a change made by a listener is informed by the loop that called it.
      */
@@ -110,7 +110,7 @@ public final class TopologyFeed implements AutoCloseable {
         state = new State(same ? current : found, remaining == null ? null : state.problem);
     }
 
-    /** Whoever has only ever written an epoch is reported about the epoch. */
+    /** Whoever has only ever written an epoch gets a message about the epoch. */
     private DocumentException refused(Revision current, Revision found) {
         boolean onlyEpochs = current.version() == current.topology().epoch()
                 && found.version() == found.topology().epoch();
@@ -181,7 +181,7 @@ public final class TopologyFeed implements AutoCloseable {
         try {
             call.accept(told.listener);
         } catch (Throwable e) {
-            // Even an Error: if it came through here, nobody would be informed anything any more.
+            // Even an Error: if it came through here, nobody would be notified any more.
             LOG.error("a topology listener failed, the others go on", e);
         }
     }

@@ -33,7 +33,7 @@ class LibmemcachedTest {
         program = new LibmemcachedOwners(directory);
     }
 
-    /** One topology: what the program is reported, and the parameters of the dialect. */
+    /** One topology: the input of the program, and the parameters of the dialect. */
     private static final class Case {
         private final Draw draw;
         private final List<String> commands = new ArrayList<>();

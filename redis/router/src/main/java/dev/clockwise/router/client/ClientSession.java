@@ -191,7 +191,7 @@ public abstract class ClientSession {
         return error(memory.replyRefusal());
     }
 
-    /** Closes a client that holds too much. It is reported why, unless its unread replies are the burden. */
+    /** Closes a client that holds too much. It gets the reason, unless its unread replies are the burden. */
     public final void evict() {
         long held = heldBytes() + shared;
         String why = "holds " + held + " bytes, and the router has no more room (one client may hold " + memory.share()

@@ -34,7 +34,7 @@ public interface ReplySink {
     /** Whether the client takes what it is given. When it does again, {@link ClientSession#resume} is to be called. */
     boolean isWritable();
 
-    /** Whether more of the client's bytes are wanted. May be reported the same again. */
+    /** Whether more of the client's bytes are wanted. May be called with the same value again. */
     void read(boolean wanted);
 
     /** The client is to be left once it has taken what it was given. */

@@ -40,7 +40,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         /** The node takes bytes again. */
         void writable();
 
-        /** It broke, or was not to be had, for this reason. Is reported at most once, and not after {@link #close}. */
+        /** It broke, or was not to be had, for this reason. Called at most once, and not after {@link #close}. */
         void lost(NodeLink link, String why);
     }
 

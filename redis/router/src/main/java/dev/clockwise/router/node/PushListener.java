@@ -12,6 +12,6 @@ public interface PushListener {
      */
     boolean pushed(ByteBuf message);
 
-    /** The connection has ended for this reason, after its calls. Is reported once. */
+    /** The connection has ended for this reason, after its calls. Called once. */
     void over(String why);
 }

@@ -294,7 +294,7 @@ final class Transaction {
         /** The places of HSCAN, SSCAN and ZSCAN among the commands. */
         private final BitSet scans = new BitSet(0);
 
-        /** The first error of a command before it. The client was informed QUEUED, so it hears of the error now. */
+        /** The first error of a command before it. The client received QUEUED, so it hears of the error now. */
         private String cause = "";
 
         /** Whether the node has accepted MULTI. Else it has taken each command by itself. */

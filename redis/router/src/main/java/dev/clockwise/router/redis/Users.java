@@ -36,7 +36,7 @@ public interface Users {
      *
      * @param password as it came
      * @param address from where, as text, with the port
-     * @param told is reported once, in any thread, before this returns or after
+     * @param told is called once, in any thread, before this returns or after
      */
     void check(String user, byte[] password, String address, Consumer<Verdict> told);
 }

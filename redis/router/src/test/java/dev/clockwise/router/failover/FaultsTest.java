@@ -175,7 +175,7 @@ class FaultsTest {
                 () -> proxy.become(Fault.NONE));
     }
 
-    /** An element for a client that waits may be gone with its node: it is reported so, and is served when it asks again. */
+    /** An element for a client that waits may be gone with its node: the client gets an error, and is served when it asks again. */
     @Test
     void whoWaitsAtANodeThatIsLostIsTold() throws Exception {
         String key = keyOf("a");

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Several clients at once, who check what they are reported. */
+/** Several clients at once, who check their replies. */
 public final class Load implements AutoCloseable {
 
     /** Within so long, commands are answered whatever happens, and served when it is over. */
@@ -63,7 +63,7 @@ public final class Load implements AutoCloseable {
         assertThat(clients).extracting(LoadClient::wrong).containsOnly("");
     }
 
-    /** Ends all, compares what is there with what they were reported, and reports that in numbers. */
+    /** Ends all, compares what is there with their replies, and returns the counts. */
     public LoadClient.Tally audit() throws IOException {
         end();
         LoadClient.Tally all = new LoadClient.Tally();

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A client that pipelines commands, each of which only one reply fits: values name the client and the key. It remembers
- * what it was reported, and stops at the first reply that cannot be true.
+ * its replies, and stops at the first reply that cannot be true.
  */
 public final class LoadClient implements Runnable {
 
@@ -252,7 +252,7 @@ public final class LoadClient implements Runnable {
         return Known.NOT_DONE;
     }
 
-    /** What a client was informed, in numbers. */
+    /** What a client received, in numbers. */
     public static final class Tally {
         private long acknowledged;
         private long notDone;
@@ -307,7 +307,7 @@ public final class LoadClient implements Runnable {
         return tally;
     }
 
-    /** Compares what is there with what it was reported; once its thread has ended. */
+    /** Compares what is there with its replies; once its thread has ended. */
     public void audit() throws IOException {
         for (Map.Entry<String, Known> set : sets.entrySet()) {
             String key = set.getKey();

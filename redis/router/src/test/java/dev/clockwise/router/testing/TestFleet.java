@@ -177,7 +177,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         await(() -> epoch >= next.epoch(), "epoch " + next.epoch());
     }
 
-    /** Replaces the file, of which the router is reported. */
+    /** Replaces the file, and the router notices. */
     public void begin(Topology next) throws IOException {
         Path fresh = write(file.resolveSibling("next.yaml"), next);
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -185,7 +185,7 @@ final class HttpListener implements AutoCloseable {
 
     @Override
     public void close() {
-        // A loop that is busy when it is reported to end can leave its channels open.
+        // A loop that is busy when it is asked to end can leave its channels open.
         Future<?> unusedClose = channels.close().awaitUninterruptibly();
         loop.close();
         var unused = threads.shutdownNow();

@@ -15,7 +15,7 @@ public record AdminSettings(
         @Nullable String token,
         @Nullable Pem tls) {
 
-    /** Does not report the token. */
+    /** Hides the token. */
     @Override
     public String toString() {
         return "AdminSettings[address=" + address + ", token " + (token == null ? "none" : "not shown") + ", tls=" + tls

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server serves: a document in YAML or JSON, reported in {@code docs/server-document.md}. Reading is strict: whatever
+ * What a server serves: a document in YAML or JSON, described in {@code docs/server-document.md}. Reading is strict: whatever
  * is unknown, misspelled, doubled or out of range is an error that names the line; no error shows a secret. Immutable.
  *
  * @param admin where operators ask; null for nowhere

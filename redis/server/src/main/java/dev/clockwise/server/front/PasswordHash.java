@@ -117,7 +117,7 @@ public final class PasswordHash {
         return "pbkdf2-sha256:" + iterations + ":" + base64.encodeToString(salt) + ":" + base64.encodeToString(hash);
     }
 
-    /** Does not report the hash, so that logs do not either. */
+    /** Hides the hash, so that it stays out of logs. */
     @Override
     public String toString() {
         return "a password's hash";

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Users with passwords. An executor makes the slow hashes, never an event loop. Verdicts are remembered by a fast keyed
  * hash, so the same name and password cost one slow hash only.
  *
- * <p>After too many different wrong passwords, an address is slowed: each of its verdicts is reported after a pause. Logins
+ * <p>After too many different wrong passwords, an address is slowed: each of its verdicts is returned after a pause. Logins
  * that need a slow hash wait in the line of their address, and the lines take turns. Thread-safe.
  */
 public final class PasswordUsers implements Users {

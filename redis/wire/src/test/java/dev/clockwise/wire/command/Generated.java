@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Files of the project that are made by a test: it compares them, or writes them if it is reported to. */
+/** Files of the project that are made by a test: it compares them, or writes them on request. */
 final class Generated {
 
     private static final String PROPERTY = "clockwise.write";
