@@ -15,48 +15,32 @@
         <version>0.27.0</version>
         <configuration>
           <oldVersions>
-            <dependency>
-              <file>
-                <path>${project.basedir}/baseline.jar</path>
-              </file>
-            </dependency>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${project.basedir}/baseline.jar</path>
+            </file>
           </oldVersions>
           <newVersions>
-            <dependency>
-              <file>
-                <path>${repository}/dev/clockwise/clockwise-core/${clockwise.version}/clockwise-core-${clockwise.version}.jar</path>
-              </file>
-            </dependency>
-            <dependency>
-              <file>
-                <path>${repository}/dev/clockwise/clockwise-dialects/${clockwise.version}/clockwise-dialects-${clockwise.version}.jar</path>
-              </file>
-            </dependency>
-            <dependency>
-              <file>
-                <path>${repository}/dev/clockwise/clockwise-topology/${clockwise.version}/clockwise-topology-${clockwise.version}.jar</path>
-              </file>
-            </dependency>
-            <dependency>
-              <file>
-                <path>${repository}/dev/clockwise/clockwise-imports/${clockwise.version}/clockwise-imports-${clockwise.version}.jar</path>
-              </file>
-            </dependency>
-            <dependency>
-              <file>
-                <path>${repository}/dev/clockwise/clockwise-spymemcached/${clockwise.version}/clockwise-spymemcached-${clockwise.version}.jar</path>
-              </file>
-            </dependency>
-            <dependency>
-              <file>
-                <path>${repository}/dev/clockwise/clockwise-wire/${clockwise.version}/clockwise-wire-${clockwise.version}.jar</path>
-              </file>
-            </dependency>
-            <dependency>
-              <file>
-                <path>${repository}/dev/clockwise/clockwise-router/${clockwise.version}/clockwise-router-${clockwise.version}.jar</path>
-              </file>
-            </dependency>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-core/${clockwise.version}/clockwise-core-${clockwise.version}.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-dialects/${clockwise.version}/clockwise-dialects-${clockwise.version}.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-topology/${clockwise.version}/clockwise-topology-${clockwise.version}.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-imports/${clockwise.version}/clockwise-imports-${clockwise.version}.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-spymemcached/${clockwise.version}/clockwise-spymemcached-${clockwise.version}.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-wire/${clockwise.version}/clockwise-wire-${clockwise.version}.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-router/${clockwise.version}/clockwise-router-${clockwise.version}.jar</path>
+            </file>
           </newVersions>
           <parameter>
             <includes>
