@@ -6,6 +6,7 @@
   <groupId>dev.clockwise</groupId>
   <artifactId>api-check</artifactId>
   <version>1</version>
+  <packaging>pom</packaging>
 
   <build>
     <plugins>
@@ -42,6 +43,8 @@
               <path>${repository}/dev/clockwise/clockwise-router/${clockwise.version}/clockwise-router-${clockwise.version}.jar</path>
             </file>
           </newVersions>
+          <!-- Without this, the plugin looks for a jar of this project. -->
+          <dependencies/>
           <parameter>
             <includes>
               <include>dev.clockwise</include>
@@ -70,6 +73,7 @@
               <include>dev.clockwise.router.fleet.NodeStatus</include>
               <include>dev.clockwise.router.fleet.RoutingTable</include>
             </includes>
+            <skipPomModules>false</skipPomModules>
             <includeExclusively>true</includeExclusively>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>
