@@ -69,6 +69,11 @@
               <include>dev.clockwise.router.fleet.Fleet</include>
               <include>dev.clockwise.router.fleet.FleetEvents</include>
               <include>dev.clockwise.router.fleet.FleetOptions</include>
+              <include>dev.clockwise.wire.Limits</include>
+              <include>dev.clockwise.router.node.NodeMeters</include>
+              <include>dev.clockwise.router.node.ConnectionStatus</include>
+              <include>dev.clockwise.router.fleet.MoveWaits</include>
+              <include>dev.clockwise.router.fleet.MovingKeys</include>
               <include>dev.clockwise.router.fleet.NodeState</include>
               <include>dev.clockwise.router.fleet.NodeStatus</include>
               <include>dev.clockwise.router.fleet.RoutingTable</include>

@@ -80,7 +80,7 @@ public final class Clockwise implements Runnable {
         } catch (Output.ReaderGone | Fault e) {
             code = fault(terminal, command, e, arguments);
         } catch (OutOfMemoryError e) {
-            terminal.tell(
+            terminal.report(
                     "clockwise: not enough memory (was limited to "
                             + (Runtime.getRuntime().maxMemory() >> 20)
                             + " MiB): raise the limit with CLOCKWISE_JAVA_OPTS=-Xmx8g, or use fewer nodes, or lower points or weights");
@@ -172,11 +172,11 @@ public final class Clockwise implements Runnable {
         if (thrown instanceof Output.ReaderGone) {
             return Exit.FINE;
         }
-        boolean told = thrown instanceof Fault
+        boolean reported = thrown instanceof Fault
                 || thrown instanceof DocumentException
                 || thrown instanceof ParameterException
                 || thrown instanceof IllegalArgumentException;
-        if (!told) {
+        if (!reported) {
             throw thrown;
         }
         String verb = command.getCommandSpec().qualifiedName();
@@ -184,13 +184,13 @@ public final class Clockwise implements Runnable {
                 ? Replacements.message(verb, unmatched.getUnmatched())
                 : Optional.empty();
         if (replacement.isPresent()) {
-            terminal.tell(verb + ": " + replacement.get());
+            terminal.report(verb + ": " + replacement.get());
             return Exit.FAULT;
         }
         String line =
                 withoutSecrets(String.valueOf(thrown.getMessage()), arguments).replaceAll("\\R", " ");
         String help = thrown instanceof ParameterException ? suggestion(thrown) + " (see " + verb + " --help)" : "";
-        terminal.tell(verb + ": " + line + help);
+        terminal.report(verb + ": " + line + help);
         return Exit.FAULT;
     }
 

@@ -334,7 +334,7 @@ class CompareCommandTest {
         assertThat(json.get("advice").get("reason").asString()).isEqualTo("one node owns every key");
         assertThat(CommandRun.of("compare", "--nodes", "a,b=0").text())
                 .contains(" –")
-                .doesNotContain("leave  of", "LEAVE", "HEIRS", "AFTER A LOSS");
+                .doesNotContain("leave  of", "LEAVE", "TARGETS", "AFTER A LOSS");
     }
 
     @Test

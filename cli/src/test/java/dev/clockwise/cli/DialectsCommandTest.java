@@ -42,7 +42,7 @@ class DialectsCommandTest {
                           hash: the hash of keys, which the caller chooses
                             one of murmur3_128, farmHashFingerprint64; murmur3_128 where it is left out
 
-                        What nodes tell
+                        Fields of a node
                           order (required): the number of the bucket
 
                         In a document: placement: { dialect: guava }

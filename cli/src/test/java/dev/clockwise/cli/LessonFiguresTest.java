@@ -285,7 +285,7 @@ class LessonFiguresTest extends InBrowser {
     /** What the commands on the page print with --json. A real shell splits their words, and we run them here. */
     private List<JsonNode> printed() throws Exception {
         String words = """
-                function ./clockwise {
+                function clockwise {
                   for word; do
                     if [[ -p $word ]]; then cat "$word" >"$0/keys"; word=$0/keys; fi
                     printf '%s\\0' "$word"

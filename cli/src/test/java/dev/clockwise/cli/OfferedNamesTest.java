@@ -46,9 +46,19 @@ class OfferedNamesTest {
     }
 
     @Test
+    void noVerbOrFlagIsGone() throws IOException {
+        addHelp("");
+        assertThat(Files.readAllLines(SNAPSHOT))
+                .filteredOn(name -> name.matches("(verb|flag) .*"))
+                .isNotEmpty()
+                .isSubsetOf(names);
+    }
+
+    @Test
     @Tag("long")
     void noNameIsGoneAndEachNewOneIsRecorded(@TempDir Path folder) throws Exception {
         addHelp("");
+        String keys = ExampleFiles.keys(folder);
         for (String command : List.of(
                 "owner -t three-zones.yaml user:42",
                 "explain -t four-caches.yaml user:42",
@@ -57,7 +67,11 @@ class OfferedNamesTest {
                 "compare -t three-zones.yaml",
                 "check -t modulo.yaml",
                 "diff sessions.yaml sessions-client.yaml",
-                "dialects")) {
+                "dialects",
+                "dialects twemproxy-ketama",
+                "balance -t weighted.yaml --keys " + keys,
+                "plan -t four-caches.yaml --add x --ask none --keys " + keys,
+                "check -t weighted.yaml --keys " + keys)) {
             addJson(command.replaceAll("[a-z-]+\\.yaml", ExampleFiles.root().resolve("examples") + "/$0"));
         }
         try (RedisServer first = RedisServer.start();
@@ -66,7 +80,13 @@ class OfferedNamesTest {
                     folder.resolve("t.yaml"),
                     "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + first.port() + "' }]\n");
             addJson("move -t " + file + " --yes --replace a=redis://127.0.0.1:" + second.port());
-            for (String verb : List.of("audit", "topology show", "topology history")) {
+            for (String verb : List.of(
+                    "audit",
+                    "topology show",
+                    "topology history",
+                    "topology routers",
+                    "topology diff 1",
+                    "topology rollback 1 --force")) {
                 addJson(verb + " -t " + file);
             }
             addAdmin(file);
@@ -120,7 +140,7 @@ class OfferedNamesTest {
             matches(" (/[a-z/]*)", get(admin, "/none")).forEach(route -> names.add("route " + route));
             matches("(?m)^# TYPE (clockwise_\\w+)", get(admin, "/metrics"))
                     .forEach(metric -> names.add("metric " + metric));
-            for (String route : List.of("/health", "/ready", "/topology", "/explain?key=k")) {
+            for (String route : List.of("/health", "/ready", "/livez", "/readyz", "/topology", "/explain?key=k")) {
                 addFields("json " + route + " ", JsonMapper.shared().readTree(get(admin, route)));
             }
         }

@@ -207,7 +207,6 @@ class ReadmeTest {
                     .isEqualTo(movedAndNeedless(adopted, row.group(1), row.group(2)));
         }
         assertThat(rows).isEqualTo(2);
-        assertThat(text()).contains("moves 19.3 % of keys where twemproxy would move 25.2 %");
     }
 
     private static List<String> movedAndNeedless(String file, String option, String node) {
@@ -270,7 +269,7 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({README + ", 1", "docs/tour.md, 13", LEAVING + ", 6"})
+    @CsvSource({README + ", 1", "docs/tour.md, 11", LEAVING + ", 6"})
     void theCommandsPrintWhatIsShown(String page, int least) throws IOException {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;

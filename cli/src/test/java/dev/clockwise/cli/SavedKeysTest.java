@@ -1,5 +1,7 @@
 package dev.clockwise.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -137,6 +139,10 @@ class SavedKeysTest {
                 Arguments.of("k\rl\nm\n", "a CR within its first key"),
                 Arguments.of("k\n\\x3dl\n", "1 of 2 keys have an escape"),
                 Arguments.of("k\nl\nm\nn\no\0\n\0p\n", "2 of 6 keys start or end with a NUL byte"),
+                Arguments.of("k\n\"l,m\"\nn\n", "1 of 3 keys are in quotes"),
+                Arguments.of("k\n\u001b[01;31ml\u001b[m\n", "1 of 2 keys have the colour codes"),
+                Arguments.of("k,\nl,\n", "several columns"),
+                Arguments.of("sep=,\nk\n", "several columns"),
                 Arguments.of("key,hits\nk,1\n", "several columns"),
                 Arguments.of(OWNERS, "several columns"),
                 Arguments.of("Key\n" + KEYS, "skipped \"Key\" as a header row"));
@@ -237,6 +243,25 @@ class SavedKeysTest {
         CommandRun run = run(words, Files.readString(folder.resolve("ring.yaml")));
         assertThat(run.err()).contains("standard input can be read only once");
         assertThat(run.code()).isEqualTo(2);
+    }
+
+    @Test
+    void textOfAnotherEncodingThatWasAppendedIsNoticed() {
+        String wide = new String(KEYS.replace("é", "e").getBytes(UTF_16LE), ISO_8859_1);
+        assertThat(run("owner -t RING", ("user:1\r\nuser:2\r\n" + wide).getBytes(ISO_8859_1))
+                        .err())
+                .contains("one encoding");
+        CommandRun marked =
+                run("owner -t RING", ("\377\376" + wide + "user:41\nuser:42\nuser:43\n").getBytes(ISO_8859_1));
+        assertThat(marked.err()).contains("is not that to its end");
+        assertThat(marked.code()).isEqualTo(2);
+        assertThat(run("owner -t RING", "\ufeff上海上海上海上海\n".getBytes(UTF_16LE)).text())
+                .startsWith("上海上海上海上海\t");
+    }
+
+    @Test
+    void aDashAsTheOnlyKeyGetsAWarning() {
+        assertThat(run("owner -t RING -", "k\n").err()).contains("is taken as a key");
     }
 
     @Test

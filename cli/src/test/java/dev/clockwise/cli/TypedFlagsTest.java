@@ -57,7 +57,7 @@ class TypedFlagsTest {
                 CommandRun.of("owner", "--nodes", nodes, "k"),
                 CommandRun.of("plan", "--nodes", "s", "--add", nodes),
                 CommandRun.of("compare", "--nodes", "s", "--add", nodes))) {
-            assertThat(run.err()).contains("ids are divided by commas").hasLineCount(1);
+            assertThat(run.err()).contains("ids are separated by commas").hasLineCount(1);
             assertThat(run.code()).isEqualTo(2);
         }
     }
@@ -66,7 +66,7 @@ class TypedFlagsTest {
     void aForgottenCommaAndADecimalCommaAreNamed() {
         assertThat(CommandRun.of("owner", "--nodes", "p, q r", "k").err())
                 .startsWith("warning: --nodes")
-                .contains("\"q r\"", "ids are divided by commas");
+                .contains("\"q r\"", "ids are separated by commas");
         assertThat(CommandRun.of("owner", "--nodes", "p=1,5,q", "k").err()).contains("warning: --nodes", "p=1.5");
         CommandRun add = CommandRun.of("plan", "--nodes", "p", "--add", "q=1,5");
         assertThat(add.err()).contains("q=1.5");
@@ -155,6 +155,19 @@ class TypedFlagsTest {
         CommandRun run = apply(document("{ id: p }"), "--address", "p=redis://127.0.0.1:1,qq=redis://127.0.0.1:2");
         assertThat(run.err()).contains("\"qq\"");
         assertThat(run.code()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'a,b'", "“a,b”", "[a,b]", "\"a\",\"b\""})
+    void quotesAndBracketsAroundIdsGetAWarning(String list) {
+        assertThat(CommandRun.of("owner", "--nodes", list, "k").err()).contains("a quote or a bracket");
+        assertThat(CommandRun.of("owner", "--nodes", "[::1]:1,[::2]", "k").err())
+                .isEmpty();
+    }
+
+    @Test
+    void aListThatTheShellHasSplitIsExplained() {
+        assertThat(CommandRun.of("owner", "--nodes", "a,", "b,", "c").err()).contains("put the list in quotes");
     }
 
     @Test

@@ -85,7 +85,7 @@ class UpLogTest {
         eventually(() -> {
             byte[] bytes = new byte[pipe.available()];
             late.append(new String(bytes, 0, pipe.read(bytes), UTF_8).replace("\0", ""));
-            assertThat(late).contains("is down", "topology of version 2 holds");
+            assertThat(late).contains("is down", "topology of version 2 is active");
         });
     }
 

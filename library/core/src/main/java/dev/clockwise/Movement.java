@@ -228,9 +228,9 @@ public final class Movement {
      */
     public boolean isUnchanged(String id) {
         boolean named = hasPointsOfTheUser(before) && hasPointsOfTheUser(after);
-        boolean told = before.topology().rule().equals(after.topology().rule());
-        Optional<Node> was = asked(before, id, named, told);
-        Optional<Node> is = asked(after, id, named, told);
+        boolean reported = before.topology().rule().equals(after.topology().rule());
+        Optional<Node> was = asked(before, id, named, reported);
+        Optional<Node> is = asked(after, id, named, reported);
         return was.isPresent() && is.isPresent() && was.get().placedAs(is.get());
     }
 

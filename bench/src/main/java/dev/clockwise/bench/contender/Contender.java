@@ -4,7 +4,7 @@ import java.util.OptionalDouble;
 import org.openjdk.jol.info.GraphStats;
 
 /**
- * Something that reports which node owns a key, over equal nodes that are numbered from 0. An owner is the object that
+ * Something that computes which node owns a key, over equal nodes that are numbered from 0. An owner is the object that
  * stands for the node, whatever its type; it stays the same through changes of the nodes.
  *
  * <p>Not thread-safe.

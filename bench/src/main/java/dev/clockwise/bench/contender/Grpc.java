@@ -112,10 +112,10 @@ final class Grpc implements Contender {
 
         @Override
         public void requestConnection() {
-            SubchannelStateListener told = Objects.requireNonNull(listener);
+            SubchannelStateListener reported = Objects.requireNonNull(listener);
             context.execute(() -> {
-                told.onSubchannelState(ConnectivityStateInfo.forNonError(ConnectivityState.CONNECTING));
-                told.onSubchannelState(ConnectivityStateInfo.forNonError(ConnectivityState.READY));
+                reported.onSubchannelState(ConnectivityStateInfo.forNonError(ConnectivityState.CONNECTING));
+                reported.onSubchannelState(ConnectivityStateInfo.forNonError(ConnectivityState.READY));
             });
         }
 

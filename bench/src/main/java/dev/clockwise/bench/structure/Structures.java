@@ -138,7 +138,7 @@ public enum Structures {
             fill(points, 0, 1);
         }
 
-        /** Fills the tree under {@code at} with points from {@code next} on; reports which comes after them. */
+        /** Fills the tree under {@code at} with points from {@code next} on; returns the point after them. */
         private int fill(List<Point> points, int next, int at) {
             if (at >= tree.length) {
                 return next;

@@ -76,7 +76,7 @@ public final class AdoptCommand implements Callable<Integer> {
         Revision next = named.revision().then(adopted).withTopology(adopted);
         if (out == null) {
             terminal.out().print(TopologyDocument.write(next, DocumentFormat.YAML));
-            terminal.tell(AdoptText.proof(report));
+            terminal.report(AdoptText.proof(report));
             return Exit.FINE;
         }
         Map<String, @Nullable Path> asked = new LinkedHashMap<>();

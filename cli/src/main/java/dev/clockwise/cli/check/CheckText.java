@@ -9,7 +9,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.text.Wording;
 import java.util.List;
 
-/** A check for people: the findings, then what the keys report, then the weights proposed. */
+/** A check for people: the findings, then the statistics of the keys, then the weights proposed. */
 final class CheckText {
 
     private static final int LISTED = 24;

@@ -89,7 +89,7 @@ final class KeyCounter {
         return accesses;
     }
 
-    /** What the accesses counted so far report. */
+    /** The result for the accesses counted so far. */
     KeyReport report(Balance ring) {
         Map<String, Share> shares = new HashMap<>();
         counts.forEach((id, count) -> shares.put(id, Share.of(count[0], accesses)));

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What accesses of keys report a placement.
+ * What key accesses show about a placement.
  *
  * @param accesses how many there were
  * @param distinct about how many different keys

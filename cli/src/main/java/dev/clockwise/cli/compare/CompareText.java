@@ -138,7 +138,7 @@ final class CompareText {
                 .column(">×IDEAL", join(moves -> ratio(moves.overIdeal())))
                 .column(">NEEDLESS", join(moves -> Wording.percent(moves.needless())))
                 .column(">ARCS", join(CompareText::arcs))
-                .column(">DONORS", join(moves -> Wording.count(moves.partners())));
+                .column(">SOURCES", join(moves -> Wording.count(moves.partners())));
         if (report.keys() != null) {
             panels.column(">KEYS", counted(c -> c.joined() == null ? NONE : Wording.count(c.joined())));
         }
@@ -173,7 +173,7 @@ final class CompareText {
         panels.column(">NEEDLESS", leave(leaves -> Wording.percent(leaves.meanNeedless()) + part(leaves)))
                 .column(">ARCS", leave(leaves -> arcs(leaves.largest().moves())))
                 .column(
-                        ">HEIRS",
+                        ">TARGETS",
                         leave(leaves -> Wording.count(leaves.largest().moves().partners())));
     }
 

@@ -26,8 +26,8 @@ public record Loss(Node lost, Node fullest, Share load) {
      * @param size what a node can take
      */
     public static List<Loss> each(Placement placement, Function<Node, Share> size) {
-        if (Heirs.knows(placement)) {
-            return new Heirs(placement, size).losses();
+        if (Successors.knows(placement)) {
+            return new Successors(placement, size).losses();
         }
         Topology topology = placement.topology().withEpoch(0);
         return sample(Balance.of(placement)).stream()

@@ -71,8 +71,8 @@ final class Measurement {
     }
 
     private Leaves losses() {
-        return Heirs.knows(placement)
-                ? new Leaves(Heirs.of(placement), scenario.activeNodes())
+        return Successors.knows(placement)
+                ? new Leaves(Successors.of(placement), scenario.activeNodes())
                 : rebuilt((before, wanted) -> wanted, Loss.sample(balance), scenario.activeNodes());
     }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "Lists the rules of other systems by which keys can be placed, and where each was"
                     + " proved. A document names one as"
                     + " placement: { dialect: NAME }, a command line as --placement NAME.",
-            "With NAME it shows one: its parameters with their values, and what nodes must tell."
+            "With NAME it shows one: its parameters with their values, and the fields that its nodes need."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -39,7 +39,7 @@ final class DialectsText {
         Optional<String> points = TopologyDocument.pointField(dialect.rule());
         boolean none = dialect.attributes().isEmpty() && points.isEmpty();
         terminal.line();
-        terminal.line(Styled.bold(none ? "Nothing is asked of nodes but id and weight" : "What nodes tell"));
+        terminal.line(Styled.bold(none ? "Nothing is asked of nodes but id and weight" : "Fields of a node"));
         points.ifPresent(
                 field -> terminal.line("  " + field + (isRequired(field) ? " (required): " : ": ") + points(field)));
         for (Attribute attribute : dialect.attributes()) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description =
-                "Tells the whole way from a key to its copies: hash, position, point, walk, copies, node state, epoch.",
+                "Explains each step from a key to its replicas: hash, position, point, walk, replicas, node state, epoch.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise explain --nodes cache-1,cache-2,cache-3 user:42",

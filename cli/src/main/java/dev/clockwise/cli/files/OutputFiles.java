@@ -55,7 +55,7 @@ public final class OutputFiles implements AutoCloseable {
                     && (a.toAbsolutePath().normalize().equals(b.toAbsolutePath().normalize())
                             || (Files.exists(a) && Files.exists(b) && Files.isSameFile(a, b)));
         } catch (IOException e) {
-            return false; // opening it will report
+            return false; // opening it will fail with the cause
         }
     }
 

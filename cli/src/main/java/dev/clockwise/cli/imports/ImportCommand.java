@@ -103,9 +103,9 @@ public final class ImportCommand implements Callable<Integer> {
         }
         write(configuration, documents);
         if (pool == null) {
-            tellOfOthers(configuration, pools);
+            reportOthers(configuration, pools);
         }
-        chosen.forEach(each -> each.remarks().forEach(remark -> tell(configuration, remark)));
+        chosen.forEach(each -> each.remarks().forEach(remark -> report(configuration, remark)));
         return warned ? Exit.FOUND : Exit.FINE;
     }
 
@@ -196,7 +196,7 @@ public final class ImportCommand implements Callable<Integer> {
             targets.forEach(FileTarget::close);
         }
         for (Pool each : documents.keySet()) { // on standard error, because --out may name standard output
-            terminal.tell("wrote the topology of pool " + each.name() + " to " + target(out, each));
+            terminal.report("wrote the topology of pool " + each.name() + " to " + target(out, each));
         }
     }
 
@@ -237,24 +237,24 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private void tellOfOthers(Configuration configuration, List<Pool> pools) {
+    private void reportOthers(Configuration configuration, List<Pool> pools) {
         for (Pool each : pools) {
             String refusal = each.refusal().orElse(null);
             if (refusal != null) {
-                tell(
+                report(
                         configuration,
                         new Remark(each.line(), false, "pool " + each.name() + " was left out: " + refusal));
             }
         }
     }
 
-    private void tell(Configuration configuration, Remark remark) {
+    private void report(Configuration configuration, Remark remark) {
         warned |= remark.isWarning();
         String line = configuration.name() + ":" + remark.line() + ": " + remark;
         if (remark.isWarning()) {
             terminal.warn(line);
         } else {
-            terminal.tell(line);
+            terminal.report(line);
         }
     }
 }

@@ -18,6 +18,7 @@ public final class Doubts {
     private final List<String> others = new ArrayList<>();
     private long keys;
     private long quoted;
+    private boolean quotedCell;
     private long padded;
     private long withNul;
 
@@ -35,6 +36,10 @@ public final class Doubts {
                     || NUMBERED.matcher(new String(bytes, from, to - from, StandardCharsets.ISO_8859_1))
                             .matches()) {
                 quoted++;
+                // A spreadsheet quotes only the cells with a separator or a quote.
+                for (int i = from + 1; first == '"' && i < to - 1; i++) {
+                    quotedCell |= bytes[i] == ',' || bytes[i] == ';' || bytes[i] == '"';
+                }
                 return;
             }
         }
@@ -54,6 +59,7 @@ public final class Doubts {
         others.addAll(other.others);
         keys += other.keys;
         quoted += other.quoted;
+        quotedCell |= other.quotedCell;
         padded += other.padded;
         withNul += other.withNul;
     }
@@ -68,19 +74,14 @@ public final class Doubts {
     }
 
     /** Prints the warnings about the file of this name. */
-    public void tell(String name, Terminal terminal) {
-        tell(name, terminal, keys / 2);
-    }
-
-    /** Up to {@code quotesAllowed} keys in quotes get no warning. */
-    void tell(String name, Terminal terminal, long quotesAllowed) {
+    public void report(String name, Terminal terminal) {
         List<String> warnings = new ArrayList<>(others);
         if (withNul > 0) {
             warnings.add(ofAll(withNul)
                     + " keys start or end with a NUL byte, as in UTF-16 that was appended to UTF-8: save the file in one encoding"
                     + OR_RAW);
         }
-        if (quoted > quotesAllowed) {
+        if (quotedCell || 2 * quoted > keys) {
             warnings.add(ofAll(quoted) + " keys are in quotes, which count as part of a key: remove them"
                     + " (redis-cli prints none into a pipe)" + OR_RAW);
         }

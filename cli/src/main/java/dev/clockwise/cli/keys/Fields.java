@@ -111,16 +111,7 @@ public enum Fields {
         return Wording.plain(character).equals(character);
     }
 
-    static boolean hasEscape(byte[] bytes, int from, int to) {
-        for (int at = from; at < to; at++) {
-            if (bytes[at] == '\\' && isEscape(bytes, at, to)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean isEscape(byte[] bytes, int at, int to) {
+    static boolean isEscape(byte[] bytes, int at, int to) {
         return at + 3 < to
                 && bytes[at] == '\\'
                 && bytes[at + 1] == 'x'

@@ -115,11 +115,11 @@ public final class KeyLines {
         try {
             forEach(source, name, terminal, pause, saved);
         } catch (Output.ReaderGone e) {
-            SavedLines.doubts(saved).tell(name, terminal); // the lines that head has shown may be wrong too
+            SavedLines.doubts(saved).report(name, terminal); // the lines that head has shown may be wrong too
             throw e;
         }
         Doubts doubts = SavedLines.doubts(saved);
-        doubts.tell(name, terminal);
+        doubts.report(name, terminal);
         return doubts.keys();
     }
 

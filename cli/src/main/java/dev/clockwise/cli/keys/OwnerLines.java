@@ -49,8 +49,8 @@ public final class OwnerLines {
             lines.doubts.add(lines.doubts.ofAll(lines.wide) + " lines have more than two columns, and all but the last"
                     + " count as the key: keep only KEY and OWNER");
         }
-        // A spreadsheet quotes only the keys that need it.
-        lines.doubts.tell(source.name(KIND), terminal, 0);
+
+        lines.doubts.report(source.name(KIND), terminal);
     }
 
     private void line(byte[] bytes, int offset, int length) {

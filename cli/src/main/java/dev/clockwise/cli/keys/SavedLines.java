@@ -14,7 +14,7 @@ final class SavedLines implements KeyLines.BatchSink {
 
     private static final String TITLE = "[\"']?((cache|redis)[ _-]?)?(keys?|key[ _-]?name)[\"']?";
     private static final Pattern HEADER = Pattern.compile("(?i)" + TITLE);
-    private static final Pattern COLUMNS = Pattern.compile("(?is)" + TITLE + "[,;].*|[^\t]+\t[^\t].*");
+    private static final Pattern COLUMNS = Pattern.compile("(?is)" + TITLE + "[,;].*|sep=.|[^,]+,+|[^\t]+\t[^\t].*");
 
     private final KeyLines.BatchSink sink;
     private final Doubts doubts = new Doubts();
@@ -22,6 +22,7 @@ final class SavedLines implements KeyLines.BatchSink {
     private long carriageReturns;
     private long unended;
     private long escaped;
+    private long coloured;
     private boolean titleKept;
 
     SavedLines(KeyLines.BatchSink sink) {
@@ -43,6 +44,11 @@ final class SavedLines implements KeyLines.BatchSink {
         if (escaped > 0) {
             all.add(all.ofAll(escaped)
                     + " keys have an escape such as \\x09, which counts as four characters: write the byte itself");
+        }
+        long coloured = threads.stream().mapToLong(each -> each.coloured).sum();
+        if (coloured > 0) {
+            all.add(all.ofAll(coloured)
+                    + " keys have the colour codes of a terminal, which count as part of a key: turn colours off");
         }
         if (all.keys() > 1 && threads.stream().anyMatch(each -> each.titleKept)) {
             all.add("its first line looks like a header row, but arrived alone and counts as a key: remove that line");
@@ -69,13 +75,26 @@ final class SavedLines implements KeyLines.BatchSink {
                 }
             }
             doubts.key(bytes, from, to);
-            escaped += Fields.hasEscape(bytes, from, to) ? 1 : 0;
+            countEscapes(bytes, from, to);
             carriageReturns += to < end ? 1 : 0;
             unended += to == end && batch.isUnended(i) ? 1 : 0;
             batch.set(kept++, from, to);
         }
         batch.cut(kept);
         sink.keys(batch);
+    }
+
+    private void countEscapes(byte[] bytes, int from, int to) {
+        for (int at = from; at < to; at++) {
+            if (bytes[at] == '\\' && Fields.isEscape(bytes, at, to)) {
+                escaped++;
+                return;
+            }
+            if (bytes[at] == 0x1b && at + 2 < to && bytes[at + 1] == '[' && bytes[at + 2] == '0') {
+                coloured++;
+                return;
+            }
+        }
     }
 
     /** A title is a header row only if more lines came with it. A program may be waiting for the owner of that word. */

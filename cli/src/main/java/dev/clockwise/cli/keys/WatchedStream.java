@@ -15,7 +15,7 @@ final class WatchedStream extends FilterInputStream {
      * Watches a stream.
      *
      * @param pause is run before a read that may have to wait
-     * @param progress is informed the number of bytes of each read
+     * @param progress receives the number of bytes of each read
      */
     WatchedStream(InputStream in, Runnable pause, LongConsumer progress) {
         super(in);
@@ -33,7 +33,7 @@ final class WatchedStream extends FilterInputStream {
         return read;
     }
 
-    /** A stream that cannot report, as of a named pipe, has no bytes at hand. */
+    /** Returns 0 where the stream cannot count its available bytes, as for a named pipe. */
     @Override
     public int available() {
         try {

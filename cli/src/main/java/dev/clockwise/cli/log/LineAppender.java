@@ -47,10 +47,10 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
 
     /** Reports what was left out in windows that are over. */
     synchronized void step() {
-        tell(limit.over(clock.getAsLong()));
+        report(limit.over(clock.getAsLong()));
     }
 
-    private void tell(List<RateLimit.LeftOut> leftOut) {
+    private void report(List<RateLimit.LeftOut> leftOut) {
         for (RateLimit.LeftOut each : leftOut) {
             String kind = each.kind().substring(each.kind().indexOf(' ') + 1);
             print(warning(LEFT_OUT, each.count(), RateLimit.WINDOW.toSeconds(), kind));
@@ -67,7 +67,7 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
 
     @Override
     public synchronized void stop() {
-        tell(limit.end());
+        report(limit.end());
         super.stop();
     }
 }

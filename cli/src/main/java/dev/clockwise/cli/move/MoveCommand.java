@@ -169,7 +169,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     /** The same command has switched already. To plan it again could undo that, so only its cleanup runs. */
     private int finish(TopologyName origin, TopologySource source, MoveOptions options, LastMove last) {
-        terminal.tell("this move has switched already, and only its leftover keys remain to be deleted");
+        terminal.report("this move has switched already, and only its leftover keys remain to be deleted");
         if (!yes && !(asks() && terminal.confirms("Delete them now?"))) {
             printJson(origin, "declined");
             terminal.warn("not finished" + (asks() ? "" : ": add --yes to delete them") + "; nothing was changed");

@@ -34,12 +34,12 @@ final class MoveProgress implements Progress, AutoCloseable {
     private final ExecutorService printer =
             Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
     private final Set<String> named = new HashSet<>();
-    private int toldKeys;
-    private Duration longestTold = Duration.ZERO;
+    private int reportedKeys;
+    private Duration longestReported = Duration.ZERO;
     private Step step = Step.BEGIN;
     private long copiedKeys;
     private long begunAt;
-    private long toldAt;
+    private long reportedAt;
 
     /** {@code known} are the big keys that the user has heard of. */
     MoveProgress(Terminal terminal, List<BigKey> known) {
@@ -51,7 +51,7 @@ final class MoveProgress implements Progress, AutoCloseable {
     public void step(Step next) {
         step = next;
         begunAt = terminal.clock().getAsLong();
-        toldAt = begunAt;
+        reportedAt = begunAt;
         switch (next) {
             case CLEAN -> line("preparing the new owners");
             case COPY -> line("copying, while the old owners serve");
@@ -85,9 +85,9 @@ final class MoveProgress implements Progress, AutoCloseable {
     @Override
     public void found(BigKey big) {
         Duration time = big.copyTime();
-        if ((toldKeys < LISTED || time.compareTo(longestTold.multipliedBy(2)) > 0) && named.add(big.name())) {
-            toldKeys++;
-            longestTold = Collections.max(List.of(longestTold, time));
+        if ((reportedKeys < LISTED || time.compareTo(longestReported.multipliedBy(2)) > 0) && named.add(big.name())) {
+            reportedKeys++;
+            longestReported = Collections.max(List.of(longestReported, time));
             note("the checks did not see the big key " + big.name() + " (" + big.type() + ", "
                     + Wording.bytes(big.bytes()) + "): if it keeps changing, its writes will wait for about "
                     + MoveText.time(time));
@@ -110,7 +110,7 @@ final class MoveProgress implements Progress, AutoCloseable {
     void line(String text) {
         printer.execute(() -> {
             rewrite("");
-            terminal.tell(text);
+            terminal.report(text);
         });
     }
 
@@ -118,8 +118,8 @@ final class MoveProgress implements Progress, AutoCloseable {
         long now = terminal.clock().getAsLong();
         if (terminal.errorScreen()) {
             printer.execute(() -> rewrite(Wording.cut("  " + text, terminal.columns() - 1)));
-        } else if (now - toldAt >= PIPE_NANOS) {
-            toldAt = now;
+        } else if (now - reportedAt >= PIPE_NANOS) {
+            reportedAt = now;
             line("  " + text);
         }
     }

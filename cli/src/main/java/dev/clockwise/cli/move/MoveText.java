@@ -151,7 +151,7 @@ final class MoveText {
         } else if (outcome.problem() != null) {
             String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
             switch (outcome.end()) {
-                case FAILED, OVERTAKEN -> terminal.tell("clockwise move: " + outcome.problem());
+                case FAILED, OVERTAKEN -> terminal.report("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
                     terminal.warn("warning: " + outcome.problem() + "; to delete them, run " + command(origin, remedy));
             }

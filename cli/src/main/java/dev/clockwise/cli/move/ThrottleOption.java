@@ -19,7 +19,7 @@ final class ThrottleOption {
             names = "--throttle",
             paramLabel = "LIMITS",
             description =
-                    "Limits, divided by commas: 5000keys/s, 20MB/s, or how long a client may wait behind a batch of the move (default 0.25ms). ")
+                    "Limits, separated by commas: 5000keys/s, 20MB/s, or how long a client may wait behind a batch of the move (default 0.25ms). ")
     private List<String> limits = List.of();
 
     Throttle throttle() {

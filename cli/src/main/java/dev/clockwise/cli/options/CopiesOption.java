@@ -10,7 +10,7 @@ public final class CopiesOption {
     @Option(
             names = {"-n", "--copies"},
             paramLabel = "R",
-            description = "How many copies a key has, each on another node (default: the topology's replicas).")
+            description = "How many replicas a key has, each on another node (default: the topology's replicas).")
     private @Nullable String copies;
 
     /** The number that was given, or else the replicas of the topology. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,9 @@ public final class NodeLists {
 
     /** What people type between ids instead of a comma, besides blanks. */
     private static final String OTHER_SEPARATORS = ";|，、";
+
+    /** What is left of quotes or brackets around a list. The brackets of an IPv6 address are a pair. */
+    private static final Pattern WRAPPED = Pattern.compile("['\"‘“].*|.*['\"’”]|\\[[^]]*|[^\\[]*]");
 
     /** An {@code ID=VALUE} of a flag. */
     public record Setting(String id, String value) {}
@@ -37,6 +41,10 @@ public final class NodeLists {
     /** The nodes of {@code --nodes}. If commas divide the list, an id that looks like several gets only a warning. */
     static List<Node> inline(String option, String list, Terminal terminal) {
         List<String> items = items(option, list);
+        if (list.endsWith(",")) {
+            throw new Fault(option + " ends with a comma (was " + Wording.quoted(list)
+                    + "): remove it, or put the list in quotes if blanks follow its commas");
+        }
         Optional<String> doubt = doubt(option, items, c -> false);
         if (doubt.isPresent() && items.size() == 1) {
             throw new Fault(doubt.get());
@@ -102,7 +110,11 @@ public final class NodeLists {
             String id = id(item);
             if (id.chars().anyMatch(c -> (Blanks.is(c) || OTHER_SEPARATORS.indexOf(c) >= 0) && !usual.test(c))) {
                 return Optional.of(option + " has an id that looks like several (" + Wording.quoted(id)
-                        + "): ids are divided by commas; if it is one id, write it in a topology document");
+                        + "): ids are separated by commas; if it is one id, write it in a topology document");
+            }
+            if (WRAPPED.matcher(id).matches() && id.chars().noneMatch(c -> "'\"[]".indexOf(c) >= 0 && usual.test(c))) {
+                return Optional.of(option + " has an id with a quote or a bracket (" + Wording.quoted(id)
+                        + "), which is part of the id: remove it, or write the id in a topology document");
             }
             if (item.matches("[0-9]+")
                     && before.matches(".*=\\s*[0-9]+")

@@ -42,13 +42,13 @@ public final class TopologyOptions {
             names = {"-t", "--topology"},
             paramLabel = "FILE",
             description =
-                    "The topology document (YAML or JSON): a file, - for standard input, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+                    "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY. Verbs that only read it take - for standard input.")
     private @Nullable TopologyName file;
 
     @Option(
             names = "--nodes",
             paramLabel = "LIST",
-            description = "Nodes inline instead of a file, divided by commas, each as ID or ID=W; W is its weight"
+            description = "Nodes inline instead of a file, separated by commas, each as ID or ID=W; W is its weight"
                     + " (default 1). A native ring, or see --placement.")
     private @Nullable String nodes;
 

@@ -76,6 +76,9 @@ public final class OwnerCommand implements Callable<Integer> {
             } else if (keys.isEmpty()) {
                 readKeys(answers);
             } else {
+                if (keys.equals(List.of("-")) && !raw.isGiven()) {
+                    terminal.warn("warning: - is taken as a key: to read standard input, name no key");
+                }
                 Arguments.forEach(keys, answers);
             }
             return answers.ownerless ? Exit.FOUND : Exit.FINE;

@@ -75,7 +75,7 @@ final class AddressList {
         if (!parts.matches() || parts.group(2).indexOf('@') < 0) {
             return address;
         }
-        terminal.tell("note: @ in the login of node \"" + id + "\" is written as %40");
+        terminal.report("note: @ in the login of node \"" + id + "\" is written as %40");
         return parts.group(1) + parts.group(2).replace("@", "%40") + parts.group(3);
     }
 }

@@ -18,7 +18,7 @@ final class ApplyOptions {
     @Option(
             names = "--apply",
             description =
-                    "Write the topology after to the file or store of -t, or to BEFORE. It fails if someone else has changed"
+                    "Write the new topology to the file or store of -t, or to BEFORE. It fails if someone else has changed"
                             + " it meanwhile. Keys stay on their old nodes; clockwise move takes them along.")
     private boolean apply;
 
@@ -65,7 +65,7 @@ final class ApplyOptions {
         return apply && (force || report.warning() == null);
     }
 
-    /** Replaces the topology, and informs {@code done} what happened. */
+    /** Replaces the topology, and passes the result to {@code done}. */
     void apply(TopologyName origin, Revision before, Revision after, String command, Consumer<String> done) {
         try (TopologySource source = TopologySource.open(origin.withSecrets())) {
             Publisher publisher = new Publisher(origin, source);

@@ -93,17 +93,17 @@ public final class AskOption {
     }
 
     /** Reports what was found, on standard error. */
-    public static void tell(OldValues old, boolean applied, Terminal terminal) {
+    public static void report(OldValues old, boolean applied, Terminal terminal) {
         old.found().forEach(each -> terminal.warn("warning: " + each.sentence()));
         if (!old.found().isEmpty()) {
-            terminal.tell(
+            terminal.report(
                     applied
                             ? "note: the change is applied, so these values are served: docs/audit.md explains what to do"
                             : "note: if their present owners have lost these keys, they are the only copies: keep them. If not, run"
                                     + " clockwise audit --remove before the change, and empty a server that joins (docs/audit.md)");
         }
         if (!old.unchecked().isEmpty()) {
-            terminal.tell("note: could not check " + Wording.list(old.unchecked(), 3) + " for old values");
+            terminal.report("note: could not check " + Wording.list(old.unchecked(), 3) + " for old values");
         }
     }
 }

@@ -109,12 +109,12 @@ record KeyCounts(Movement movement, @Nullable Long modulo, long keys, List<Strin
             }
             for (int i = 0; i < batch.count(); i++) {
                 if (keys.add(from[i], to[i]) && (target != null || examples.size() < EXAMPLES)) {
-                    tell(batch, i);
+                    report(batch, i);
                 }
             }
         }
 
-        private void tell(KeyBatch batch, int moving) {
+        private void report(KeyBatch batch, int moving) {
             byte[] bytes = batch.bytes();
             int offset = batch.offset(moving);
             int length = batch.length(moving);

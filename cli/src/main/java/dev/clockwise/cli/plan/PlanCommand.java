@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
             "  clockwise plan -t examples/modulo.yaml --placement rendezvous --save next.yaml",
             "",
             "Exit code 1 where keys move between nodes that did not change, or no key has an owner any more. Such a"
-                    + " plan is not applied. With --apply, exit code 0 means that the file holds the topology after."
+                    + " plan is not applied. With --apply, exit code 0 means that the file holds the new topology."
         })
 public final class PlanCommand implements Callable<Integer> {
 
@@ -101,7 +101,7 @@ public final class PlanCommand implements Callable<Integer> {
     @Option(
             names = "--save",
             paramLabel = "FILE",
-            description = "Write the topology after, with its map where the placement keeps one (JSON if"
+            description = "Write the new topology, with its map where the placement keeps one (JSON if"
                     + " FILE ends in .json).")
     private @Nullable Path save;
 
@@ -132,11 +132,11 @@ public final class PlanCommand implements Callable<Integer> {
         try {
             PlanReport report = planAndWrite(before, after);
             print(report);
-            AskOption.tell(report.oldValues(), apply.allows(report), terminal);
+            AskOption.report(report.oldValues(), apply.allows(report), terminal);
             pointToMove(before.revision(), after.topology(), report);
             return finish(report);
         } catch (Fault e) {
-            written.forEach(terminal::tell); // the user must learn what has happened before the fault
+            written.forEach(terminal::report); // the user must learn what has happened before the fault
             throw e;
         }
     }
@@ -146,7 +146,7 @@ public final class PlanCommand implements Callable<Integer> {
             return;
         }
         if (before.state() != Revision.State.PLAIN) {
-            terminal.tell("note: a move is under way (version " + before.version() + " is "
+            terminal.report("note: a move is under way (version " + before.version() + " is "
                     + before.state().word() + "); this plan starts from the owners before it");
         } else if (!json
                 && after.replicas() == 1
@@ -203,14 +203,14 @@ public final class PlanCommand implements Callable<Integer> {
             if (json) {
                 PlanJson.print(report, terminal);
                 terminal.out().flush();
-                written.forEach(terminal::tell);
+                written.forEach(terminal::report);
             } else {
                 new PlanText(report, terminal).print();
                 written.forEach(terminal::line);
                 terminal.out().flush();
             }
         } catch (Output.ReaderGone e) {
-            written.forEach(terminal::tell); // and the exit code still reports whether the plan was applied
+            written.forEach(terminal::report); // and the exit code still reports whether the plan was applied
         }
     }
 

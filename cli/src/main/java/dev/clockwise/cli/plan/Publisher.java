@@ -86,7 +86,7 @@ public final class Publisher {
         }
     }
 
-    /** Replaces {@code before}, and informs {@code done} what happened. */
+    /** Replaces {@code before}, and passes the result to {@code done}. */
     public void publish(Revision before, Revision next, String command, Consumer<String> done) {
         // An edit by hand may leave the version as it was, so the whole document is compared.
         if (!source.current().equals(before)) {

@@ -9,7 +9,7 @@ public final class Phase {
 
     private final Terminal terminal;
     private final String what;
-    private boolean told;
+    private boolean reported;
     private boolean ended;
 
     private Phase(Terminal terminal, String what) {
@@ -35,7 +35,7 @@ public final class Phase {
             return work.get(); // what a program reads does not depend on the time that something took
         }
         Phase phase = new Phase(terminal, what);
-        Runnable cancel = terminal.delay().after(nanoseconds, phase::tell);
+        Runnable cancel = terminal.delay().after(nanoseconds, phase::report);
         try {
             return work.get();
         } finally {
@@ -44,9 +44,9 @@ public final class Phase {
         }
     }
 
-    private synchronized void tell() {
+    private synchronized void report() {
         if (!ended) {
-            told = true;
+            reported = true;
             terminal.error().print(what + "…");
             terminal.error().flush();
         }
@@ -54,7 +54,7 @@ public final class Phase {
 
     private synchronized void end() {
         ended = true;
-        if (told) {
+        if (reported) {
             terminal.error().print("\r\u001b[K");
             terminal.error().flush();
         }

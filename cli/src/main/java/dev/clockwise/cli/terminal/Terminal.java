@@ -106,7 +106,7 @@ public record Terminal(
     }
 
     /** Prints an escaped line on standard error. */
-    public void tell(String text) {
+    public void report(String text) {
         error.println(shown(text, errorScreen));
     }
 
@@ -127,7 +127,7 @@ public record Terminal(
 
     /** Asks a person, and returns whether the answer was yes. */
     public boolean confirms(String question) {
-        tell(question + " Type yes or no.");
+        report(question + " Type yes or no.");
         try {
             String answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
             return answer != null && answer.strip().matches("(?i)y|yes");

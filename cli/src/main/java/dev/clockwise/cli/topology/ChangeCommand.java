@@ -65,7 +65,7 @@ abstract class ChangeCommand extends StoreCommand {
         try {
             print(report);
         } catch (Fault e) {
-            report.notes().forEach(terminal::tell); // the user must learn what has happened before the fault
+            report.notes().forEach(terminal::report); // the user must learn what has happened before the fault
             throw e;
         }
         return report.version() == null ? Exit.FOUND : Exit.FINE;
@@ -136,7 +136,7 @@ abstract class ChangeCommand extends StoreCommand {
     }
 
     private boolean accepts(Plan plan) {
-        AskOption.tell(plan.oldValues(), false, terminal);
+        AskOption.report(plan.oldValues(), false, terminal);
         String warning = plan.warning();
         if (warning != null) {
             terminal.warn(warning);

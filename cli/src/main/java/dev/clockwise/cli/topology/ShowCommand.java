@@ -45,7 +45,7 @@ final class ShowCommand extends StoreCommand {
                         .write(TopologyDocument.write(draft, OutputFiles.formatOf(save)));
                 files.commit();
             }
-            terminal.tell("wrote a draft of version " + draft.version() + " to " + save
+            terminal.report("wrote a draft of version " + draft.version() + " to " + save
                     + ": edit it, then use clockwise topology apply");
         }
         return Exit.FINE;

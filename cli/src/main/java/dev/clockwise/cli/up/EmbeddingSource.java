@@ -100,14 +100,14 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
         servers.keep(revision);
         if (EmbeddedServers.areWantedBy(revision.topology())) {
             // The file's thread calls this, and it must not wait for a proposal.
-            new Thread(this::embedOrTell, "clockwise-embedded").start();
+            new Thread(this::embedOrReport, "clockwise-embedded").start();
         } else {
             served.adopt(revision);
             served.tell();
         }
     }
 
-    private void embedOrTell() {
+    private void embedOrReport() {
         try {
             var unused = embed(); // The file reports the result, as it reports any change.
         } catch (RuntimeException e) {

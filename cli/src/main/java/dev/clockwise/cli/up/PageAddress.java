@@ -14,7 +14,7 @@ final class PageAddress {
     private PageAddress() {}
 
     /** Prints the address, if an admin serves the page. */
-    static void tell(Terminal terminal, @Nullable Admin admin, boolean open) {
+    static void report(Terminal terminal, @Nullable Admin admin, boolean open) {
         if (admin != null) {
             terminal.line("see why keys barely move: ", Styled.bold(admin.pageUrl()));
             terminal.out().flush();

@@ -44,10 +44,10 @@ final class ServedDocument {
                 Logs logs = Logs.start(terminal.error(), log, System::nanoTime);
                 Server server = Server.start(document, EmbeddingSource::named);
                 Admin admin = admin(document.admin(), server)) {
-            PageAddress.tell(terminal, admin, open);
+            PageAddress.report(terminal, admin, open);
             warn(document);
-            server.clusters().forEach(this::tell);
-            tell(admin, server);
+            server.clusters().forEach(this::report);
+            report(admin, server);
             terminal.out().flush();
             signal.await();
             server.drain(document.drain());
@@ -57,13 +57,13 @@ final class ServedDocument {
         return Exit.FINE;
     }
 
-    private @Nullable Admin admin(@Nullable AdminSettings told, Server server) {
-        if (told == null) {
+    private @Nullable Admin admin(@Nullable AdminSettings settings, Server server) {
+        if (settings == null) {
             return null;
         }
         try {
             return Admin.start(
-                    AdminOptions.of(told),
+                    AdminOptions.of(settings),
                     Served.by(
                             server.clusters().stream()
                                     .map(Server.RunningCluster::listener)
@@ -90,7 +90,7 @@ final class ServedDocument {
         }
     }
 
-    private void tell(@Nullable Admin admin, Server server) {
+    private void report(@Nullable Admin admin, Server server) {
         if (admin != null) {
             boolean several = server.clusters().size() > 1;
             String first = server.clusters().get(0).cluster().name();
@@ -98,7 +98,7 @@ final class ServedDocument {
         }
     }
 
-    private void tell(Server.RunningCluster served) {
+    private void report(Server.RunningCluster served) {
         String host = served.listener().address().getAddress().getHostAddress();
         Topology now = served.source().current().topology();
         terminal.line("serving cluster " + served.cluster().name() + " on "

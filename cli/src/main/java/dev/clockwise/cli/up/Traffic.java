@@ -49,15 +49,15 @@ final class Traffic implements AutoCloseable {
     private void run() {
         try {
             round(1);
-            Topology told = null;
+            Topology reported = null;
             for (long round = 2; ; round++) {
                 Topology topology = served.get();
                 long faults = misses + old + errors;
                 round(round);
-                boolean news = told == null || !topology.equals(told) || misses + old + errors > faults;
+                boolean news = reported == null || !topology.equals(reported) || misses + old + errors > faults;
                 if (topology.equals(served.get()) && (news || round % QUIET_ROUNDS == 0)) {
-                    tell(topology);
-                    told = topology;
+                    report(topology);
+                    reported = topology;
                 }
             }
         } catch (IOException e) {
@@ -112,7 +112,7 @@ final class Traffic implements AutoCloseable {
         return line;
     }
 
-    private void tell(Topology topology) {
+    private void report(Topology topology) {
         String missed = Wording.plural(misses, "miss", "misses");
         terminal.printEvenUnread(() -> terminal.line(
                 "traffic on " + Wording.plural(topology.nodes().size(), "node") + ", epoch " + topology.epoch() + ": "

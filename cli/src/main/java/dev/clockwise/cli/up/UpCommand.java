@@ -78,14 +78,15 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "Serve the clusters of this server document (docs/server-document.md), which says all else.")
+            description =
+                    "Serve the clusters of this server document (docs/server-document.md), which replaces the other options.")
     private @Nullable Path config;
 
     @Option(
             names = "--embedded",
             paramLabel = "N",
             description =
-                    "Start so many Redis servers instead of reading a topology; they forget all at the end (default 4).")
+                    "Start N Redis servers instead of reading a topology; they forget all at the end (default 4).")
     private @Nullable String embedded;
 
     @Option(names = "--port", paramLabel = "P", description = "Where to listen; 0 for any free port (default 7379).")
@@ -173,8 +174,8 @@ public final class UpCommand implements Callable<Integer> {
                 RedisListener listener = RedisListener.start(source, options(at, loops));
                 Admin admin = admin(operators, listener, source)) {
             listener.startPresence();
-            PageAddress.tell(terminal, admin, open);
-            tell(listener, admin, source, inside);
+            PageAddress.report(terminal, admin, open);
+            report(listener, admin, source, inside);
             try (Traffic client = traffic
                     ? new Traffic(listener.address(), () -> source.current().topology(), terminal)
                     : null) {
@@ -226,7 +227,7 @@ public final class UpCommand implements Callable<Integer> {
         return EmbeddingSource.named(name.withSecrets());
     }
 
-    private void tell(
+    private void report(
             RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside)
             throws IOException, InterruptedException {
         Topology now = source.current().topology();

@@ -44,7 +44,7 @@ class HeirsTest {
     void eachLossIsAsRebuilt(PlacementRule rule) {
         Property.check("losses of " + rule, 30, random -> {
             Placement placement = Placement.of(topology(rule, random));
-            List<Leave> leaves = Heirs.of(placement);
+            List<Leave> leaves = Successors.of(placement);
             assertThat(leaves)
                     .extracting(Leave::node)
                     .isEqualTo(placement.topology().nodes().stream()

@@ -232,7 +232,7 @@ class MoveTrialTest {
         if (step == Step.COPY) {
             int target = size - 1;
             long aim = site.keysAt(target) + KEYS / 100;
-            mover.tell("go");
+            mover.report("go");
             // On a slow machine the copy may end, or fail, before it is seen.
             Program.until("the copy runs", () -> site.keysAt(target) >= aim || mover.hasUnreadLines());
         }
@@ -241,7 +241,7 @@ class MoveTrialTest {
 
     private static void goOn(Program mover, Step step) throws IOException {
         if (step != Step.COPY) {
-            mover.tell("go");
+            mover.report("go");
         }
     }
 
@@ -257,7 +257,7 @@ class MoveTrialTest {
 
     private void runUntil(Program mover, Duration patience, @Nullable Step aim) throws Exception {
         for (int run = 0; run < RUNS; run++) {
-            mover.tell(size + " " + patience);
+            mover.report(size + " " + patience);
             if (follow(mover, aim)) {
                 return;
             }
@@ -276,7 +276,7 @@ class MoveTrialTest {
             if (line.equals("step " + aim)) {
                 return true;
             }
-            mover.tell("go");
+            mover.report("go");
         }
     }
 

@@ -107,7 +107,7 @@ final class Program implements AutoCloseable {
         return !unread.isEmpty();
     }
 
-    void tell(String line) throws IOException {
+    void report(String line) throws IOException {
         process.getOutputStream().write((line + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
     }

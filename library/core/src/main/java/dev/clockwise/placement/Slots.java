@@ -42,8 +42,8 @@ public final class Slots implements Arcs {
      */
     static void requireCountable(long active) {
         if (active > MAX_NODES) {
-            throw new IllegalArgumentException("a table of slots tells at most " + MAX_NODES + " nodes apart (was "
-                    + active + "): divide the topology; nothing was built");
+            throw new IllegalArgumentException("a table of slots holds at most " + MAX_NODES + " nodes (was " + active
+                    + "): divide the topology; nothing was built");
         }
     }
 

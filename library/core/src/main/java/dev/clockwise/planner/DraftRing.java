@@ -67,11 +67,11 @@ final class DraftRing {
     }
 
     /** Returns {@code length} positions of an arc to another node. The last {@code kept} positions lie behind them. */
-    void hand(OwnedArc arc, BigInteger length, BigInteger kept, String taker) {
+    void hand(OwnedArc arc, BigInteger length, BigInteger kept, String target) {
         remove(arc);
         BigInteger end = arc.end.subtract(kept);
         add(arc.end, kept, arc.owner);
-        add(end, length, taker);
+        add(end, length, target);
         add(end.subtract(length), arc.length.subtract(kept).subtract(length), arc.owner);
     }
 

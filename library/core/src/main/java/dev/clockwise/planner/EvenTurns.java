@@ -3,32 +3,32 @@ package dev.clockwise.planner;
 import java.util.PriorityQueue;
 
 /**
- * An order of turns in which each of several takers has its turns spread evenly: after any number of turns, each has
+ * An order of turns in which each of several targets has its turns spread evenly: after any number of turns, each has
  * had its part of them within less than one.
  *
  * <p>The chairman assignment of Tijdeman (Discrete Mathematics 32, 1980, DOI 10.1016/0012-365X(80)90269-1): of those
  * who may have a turn without being ahead by one, the next is who would be behind by one the soonest. O(turns log
- * takers). Not thread-safe.
+ * targets). Not thread-safe.
  */
 final class EvenTurns {
 
     private final int[] counts;
     private final int[] had;
     private final long total;
-    /** Takers who must wait, by when they may have their next turn; then those who need not, by when they must. */
+    /** Targets who must wait, by when they may have their next turn; then those who need not, by when they must. */
     private final PriorityQueue<Entry> waiting = new PriorityQueue<>();
 
     private final PriorityQueue<Entry> ready = new PriorityQueue<>();
     private long turn;
 
-    private record Entry(long turn, int taker) implements Comparable<Entry> {
+    private record Entry(long turn, int target) implements Comparable<Entry> {
         @Override
         public int compareTo(Entry other) {
-            return turn == other.turn ? Integer.compare(taker, other.taker) : Long.compare(turn, other.turn);
+            return turn == other.turn ? Integer.compare(target, other.target) : Long.compare(turn, other.turn);
         }
     }
 
-    /** The order of as many turns as {@code counts} give to each taker. */
+    /** The order of as many turns as {@code counts} give to each target. */
     EvenTurns(int[] counts) {
         this.counts = counts.clone();
         this.had = new int[counts.length];
@@ -37,14 +37,14 @@ final class EvenTurns {
             sum += count;
         }
         this.total = sum;
-        for (int taker = 0; taker < counts.length; taker++) {
-            await(taker);
+        for (int target = 0; target < counts.length; target++) {
+            await(target);
         }
     }
 
-    private void await(int taker) {
-        if (had[taker] < counts[taker]) {
-            waiting.add(new Entry(had[taker] * total / counts[taker], taker));
+    private void await(int target) {
+        if (had[target] < counts[target]) {
+            waiting.add(new Entry(had[target] * total / counts[target], target));
         }
     }
 
@@ -52,13 +52,13 @@ final class EvenTurns {
     int next() {
         for (Entry entry = waiting.peek(); entry != null && entry.turn <= turn; entry = waiting.peek()) {
             waiting.remove();
-            long due = (had[entry.taker] + 1L) * total;
-            ready.add(new Entry((due + counts[entry.taker] - 1) / counts[entry.taker], entry.taker));
+            long due = (had[entry.target] + 1L) * total;
+            ready.add(new Entry((due + counts[entry.target] - 1) / counts[entry.target], entry.target));
         }
-        int taker = ready.remove().taker;
-        had[taker]++;
+        int target = ready.remove().target;
+        had[target]++;
         turn++;
-        await(taker);
-        return taker;
+        await(target);
+        return target;
     }
 }

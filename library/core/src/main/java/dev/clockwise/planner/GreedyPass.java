@@ -41,21 +41,21 @@ final class GreedyPass {
                 .sorted(DraftRing.SHORTEST_FIRST)
                 .toList()
                 .forEach(this::offerToNeighbours);
-        PriorityQueue<Holding> givers = new PriorityQueue<>(EMPTIEST_FIRST.reversed());
-        PriorityQueue<Holding> takers = new PriorityQueue<>(EMPTIEST_FIRST);
-        holdings.values().forEach(node -> (canGive(node.id()).signum() > 0 ? givers : takers).add(node));
-        while (!givers.isEmpty() && !takers.isEmpty()) {
-            String giver = givers.remove().id();
-            String taker = takers.remove().id();
-            BigInteger limit = canGive(giver).min(canTake(taker));
+        PriorityQueue<Holding> sources = new PriorityQueue<>(EMPTIEST_FIRST.reversed());
+        PriorityQueue<Holding> targets = new PriorityQueue<>(EMPTIEST_FIRST);
+        holdings.values().forEach(node -> (canGive(node.id()).signum() > 0 ? sources : targets).add(node));
+        while (!sources.isEmpty() && !targets.isEmpty()) {
+            String source = sources.remove().id();
+            String target = targets.remove().id();
+            BigInteger limit = canGive(source).min(canTake(target));
             if (limit.signum() > 0) {
-                givePiece(giver, taker, limit);
+                givePiece(source, target, limit);
             }
-            if (canGive(giver).signum() > 0) {
-                givers.add(holding(giver));
+            if (canGive(source).signum() > 0) {
+                sources.add(holding(source));
             }
-            if (canTake(taker).signum() > 0) {
-                takers.add(holding(taker));
+            if (canTake(target).signum() > 0) {
+                targets.add(holding(target));
             }
         }
     }
@@ -64,41 +64,41 @@ final class GreedyPass {
     private void offerToNeighbours(OwnedArc arc) {
         String before = ring.ownerBefore(arc);
         String after = ring.ownerAfter(arc);
-        String taker = canTake(before).compareTo(canTake(after)) > 0 ? before : after;
-        if (ring.count() > tokens && arc.length().compareTo(canGive(arc.owner()).min(canTake(taker))) <= 0) {
-            hand(arc, arc.length(), ZERO, taker);
+        String target = canTake(before).compareTo(canTake(after)) > 0 ? before : after;
+        if (ring.count() > tokens && arc.length().compareTo(canGive(arc.owner()).min(canTake(target))) <= 0) {
+            hand(arc, arc.length(), ZERO, target);
         }
     }
 
     /** Cuts long arcs while tokens are few. Else prefers a piece that needs no new token. */
-    private void givePiece(String giver, String taker, BigInteger limit) {
-        OwnedArc longest = ring.ownedBy(giver).last();
+    private void givePiece(String source, String target, BigInteger limit) {
+        OwnedArc longest = ring.ownedBy(source).last();
         BigInteger length = limit.min(usualLength);
         BigInteger rest = longest.length().subtract(length);
-        if (ring.count() < tokens && holding(giver).most().signum() > 0 && rest.compareTo(usualLength) > 0) {
-            hand(longest, length, rest.shiftRight(1), taker);
+        if (ring.count() < tokens && holding(source).most().signum() > 0 && rest.compareTo(usualLength) > 0) {
+            hand(longest, length, rest.shiftRight(1), target);
             return;
         }
-        OwnedArc whole = ring.ownedBy(giver).floor(new OwnedArc(ring.space(), limit, giver));
+        OwnedArc whole = ring.ownedBy(source).floor(new OwnedArc(ring.space(), limit, source));
         if (whole != null) {
-            hand(whole, whole.length(), ZERO, taker);
+            hand(whole, whole.length(), ZERO, target);
             return;
         }
-        OwnedArc arc = ring.ownedBy(giver).descendingSet().stream()
-                .filter(each -> ring.ownerBefore(each).equals(taker)
-                        || ring.ownerAfter(each).equals(taker))
+        OwnedArc arc = ring.ownedBy(source).descendingSet().stream()
+                .filter(each -> ring.ownerBefore(each).equals(target)
+                        || ring.ownerAfter(each).equals(target))
                 .findFirst()
                 .orElse(longest);
-        hand(arc, length, ring.ownerBefore(arc).equals(taker) ? arc.length().subtract(length) : ZERO, taker);
+        hand(arc, length, ring.ownerBefore(arc).equals(target) ? arc.length().subtract(length) : ZERO, target);
     }
 
-    private void hand(OwnedArc arc, BigInteger length, BigInteger kept, String takerId) {
-        Holding giver = holding(arc.owner());
-        Holding taker = holding(takerId);
-        surplus = surplus.subtract(length.min(giver.excess())).add(length.min(taker.lack()));
-        holdings.put(giver.id(), giver.plus(length.negate()));
-        holdings.put(takerId, taker.plus(length));
-        ring.hand(arc, length, kept, takerId);
+    private void hand(OwnedArc arc, BigInteger length, BigInteger kept, String targetId) {
+        Holding source = holding(arc.owner());
+        Holding target = holding(targetId);
+        surplus = surplus.subtract(length.min(source.excess())).add(length.min(target.lack()));
+        holdings.put(source.id(), source.plus(length.negate()));
+        holdings.put(targetId, target.plus(length));
+        ring.hand(arc, length, kept, targetId);
     }
 
     private BigInteger canGive(String id) {

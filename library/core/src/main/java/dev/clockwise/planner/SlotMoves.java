@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Which slots go from which holder to which taker, while it is worked out. A holder gives no more than it must, a taker
+ * Which slots go from which holder to which target, while it is worked out. A holder gives no more than it must, a target
  * gets no more than it lacks. Not thread-safe.
  */
 final class SlotMoves {
@@ -15,48 +15,48 @@ final class SlotMoves {
     private final int[] holders;
     /** How many slots each holder has still to give. */
     private final int[] gives;
-    /** How many slots each taker still lacks. */
+    /** How many slots each target still lacks. */
     private final int[] lacks;
     /** Who gets each slot. */
-    private final int[] takers;
+    private final int[] targets;
 
     SlotMoves(int[] holders, int[] gives, int[] lacks) {
         this.holders = holders;
         this.gives = gives;
         this.lacks = lacks;
-        this.takers = new int[holders.length];
-        Arrays.fill(takers, STAYS);
+        this.targets = new int[holders.length];
+        Arrays.fill(targets, STAYS);
     }
 
     /** Whether the slot moves. */
     boolean isMoved(int slot) {
-        return takers[slot] != STAYS;
+        return targets[slot] != STAYS;
     }
 
     /** Who gets a slot that moves. */
-    int taker(int slot) {
-        return takers[slot];
+    int target(int slot) {
+        return targets[slot];
     }
 
     /**
-     * Moves a slot to a taker where the one has to give and the other lacks some; does nothing where the taker is
+     * Moves a slot to a target where the one has to give and the other lacks some; does nothing where the target is
      * negative.
      */
-    void offer(int slot, int taker) {
-        if (taker >= 0 && !isMoved(slot) && gives[holders[slot]] > 0 && lacks[taker] > 0) {
-            move(slot, taker);
+    void offer(int slot, int target) {
+        if (target >= 0 && !isMoved(slot) && gives[holders[slot]] > 0 && lacks[target] > 0) {
+            move(slot, target);
         }
     }
 
-    private void move(int slot, int taker) {
-        takers[slot] = taker;
+    private void move(int slot, int target) {
+        targets[slot] = target;
         gives[holders[slot]]--;
-        lacks[taker]--;
+        lacks[target]--;
     }
 
     /**
-     * Gives what is left to give: each holder to each taker in proportion to what it lacks, within less than two slots.
-     * A holder gives its last slots, neighbours to the same taker where that can be, so that documents stay short.
+     * Gives what is left to give: each holder to each target in proportion to what it lacks, within less than two slots.
+     * A holder gives its last slots, neighbours to the same target where that can be, so that documents stay short.
      */
     void inProportion() {
         EvenTurns turns = new EvenTurns(lacks);

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * One change of a slot table while it is worked out. Holders are numbered as the active nodes before, the next number
- * standing for none; takers as the active nodes wanted. Not thread-safe.
+ * standing for none; targets as the active nodes wanted. Not thread-safe.
  */
 final class SlotPlan {
 
@@ -27,9 +27,9 @@ final class SlotPlan {
      */
     private final Topology blank;
 
-    private final List<Node> takers;
+    private final List<Node> targets;
     private final Map<String, Integer> numbers = new HashMap<>();
-    /** The number as a taker of each holder that stays. */
+    /** The number as a target of each holder that stays. */
     private final int[] staying;
 
     private final int[] holders;
@@ -44,8 +44,8 @@ final class SlotPlan {
         this.before = before;
         this.blank = blank;
         table = (Partition) Placement.of(before).ownership();
-        takers = blank.nodes().stream().filter(Node::isActive).toList();
-        takers.forEach(node -> numbers.put(node.id(), numbers.size()));
+        targets = blank.nodes().stream().filter(Node::isActive).toList();
+        targets.forEach(node -> numbers.put(node.id(), numbers.size()));
         staying = new int[table.nodes().size() + 1];
         Arrays.fill(staying, GONE);
         Arrays.setAll(
@@ -74,13 +74,13 @@ final class SlotPlan {
 
     /** Takes from what each holder has what it keeps, up to its quota; what the quotas lack then. */
     private int[] settle(int[] gives) {
-        int[] held = new int[takers.size()];
+        int[] held = new int[targets.size()];
         for (int holder = 0; holder < staying.length; holder++) {
             if (staying[holder] != GONE) {
                 held[staying[holder]] = gives[holder];
             }
         }
-        int[] lacks = Quotas.of(takers, holders.length, held);
+        int[] lacks = Quotas.of(targets, holders.length, held);
         for (int holder = 0; holder < staying.length; holder++) {
             if (staying[holder] != GONE) {
                 int kept = Math.min(gives[holder], lacks[staying[holder]]);
@@ -125,9 +125,9 @@ final class SlotPlan {
     /** The slots of each node, by id. */
     Map<String, List<Position>> points() {
         List<List<Position>> slots = new ArrayList<>();
-        takers.forEach(taker -> slots.add(new ArrayList<>()));
+        targets.forEach(target -> slots.add(new ArrayList<>()));
         for (int slot = 0; slot < holders.length; slot++) {
-            int owner = moves.isMoved(slot) ? moves.taker(slot) : staying[holders[slot]];
+            int owner = moves.isMoved(slot) ? moves.target(slot) : staying[holders[slot]];
             slots.get(owner).add(Position.of(slot));
         }
         Map<String, List<Position>> points = new HashMap<>();

@@ -111,7 +111,7 @@ public interface MinimalMovementContract extends PlacementSubject {
     }
 
     /**
-     * What moves in a way that is not allowed, reported by keys, by the ends of arcs and by flows; what keys report, flows
+     * What moves in a way that is not allowed, as shown by keys, by the ends of arcs and by flows; what keys show, flows
      * must report too.
      */
     private static List<String> breaches(

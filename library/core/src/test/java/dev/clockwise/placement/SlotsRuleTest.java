@@ -179,9 +179,8 @@ class SlotsRuleTest {
                 IntStream.range(0, 65_536).mapToObj(i -> Node.of("n" + i)).toList();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(Topology.of(SlotsRule.ofBits(4), nodes)))
-                .withMessage(
-                        "a table of slots tells at most 65535 nodes apart (was 65536): divide the topology; nothing"
-                                + " was built");
+                .withMessage("a table of slots holds at most 65535 nodes (was 65536): divide the topology; nothing"
+                        + " was built");
         assertThat(Placement.of(Topology.of(SlotsRule.ofBits(4), nodes.subList(0, 65_535)))
                         .owner("user:42")
                         .isNone())

@@ -87,7 +87,7 @@ final class Xmemcached {
                                 hash("ELECTION_HASH"),
                                 Parameter.choice(
                                         "weights",
-                                        "whether sessions tell weights, as those of its own client do",
+                                        "whether sessions report weights, as those of its own client do",
                                         "given",
                                         "none")),
                         List.of(Attribute.SERVER, Attribute.SOCKET, Attribute.TIE_ORDER),

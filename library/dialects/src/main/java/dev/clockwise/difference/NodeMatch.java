@@ -33,7 +33,7 @@ public final class NodeMatch {
      *
      * @param matched the node of the topology matched with
      * @param other the node of the other one
-     * @param by what reports that they are the same: {@code id}, {@code address} or the name of an attribute
+     * @param by what shows that they are the same: {@code id}, {@code address} or the name of an attribute
      */
     public record Pair(Node matched, Node other, String by) {
 

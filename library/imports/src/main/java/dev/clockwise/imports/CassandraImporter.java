@@ -6,6 +6,8 @@ import dev.clockwise.topology.document.Place;
 import dev.clockwise.topology.text.Wording;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,7 +108,7 @@ final class CassandraImporter {
         Member member =
                 members.computeIfAbsent(address.text(), unused -> new Member(address, rack, new LinkedHashMap<>()));
         if (member.tokens.isEmpty()) {
-            tellOf(pool, address, words.get(status), state);
+            report(pool, address, words.get(status), state);
         }
         BigInteger token = new BigInteger(word.text());
         if (!state.is("Joining") && member.tokens.put(token, word) != null) {
@@ -123,7 +125,7 @@ final class CassandraImporter {
         return -1;
     }
 
-    private static void tellOf(Pool pool, Word address, Word status, Word state) {
+    private static void report(Pool pool, Word address, Word status, Word state) {
         String node = "node " + Wording.quoted(address.text());
         if (status.is("Down")) {
             pool.note(status.place(), node + " is down; it owns its ranges all the same");
@@ -139,7 +141,7 @@ final class CassandraImporter {
         }
     }
 
-    /** Places the nodes of each data centre; the tokens of all report the partitioner. */
+    /** Places the nodes of each data centre; the tokens of all identify the partitioner. */
     private static void end(Map<Pool, Map<String, Member>> centres) {
         centres.values().forEach(members -> members.values().removeIf(member -> member.tokens.isEmpty()));
         boolean negative = anyToken(centres, token -> token.signum() < 0);
@@ -158,6 +160,11 @@ final class CassandraImporter {
                         "the tokens could be those of either partitioner: they are taken to be those of"
                                 + " Murmur3Partitioner");
             }
+            if (isBunched(members.values(), large ? MOST : HALF.shiftLeft(1))) {
+                pool.warn(
+                        first,
+                        "all tokens lie within a quarter of the ring: if their last digits were cut off, import the whole lines");
+            }
             List<String> racks =
                     members.values().stream().map(Member::rack).distinct().toList();
             members.values().forEach(member -> addNode(pool, member, !large, racks.size() > 1));
@@ -171,8 +178,17 @@ final class CassandraImporter {
                                 + (racks.size() + 1)
                                 + " copies lie where NetworkTopologyStrategy puts them; for SimpleStrategy, remove the zones");
             }
-            tellOfOthers(pool, centres);
+            reportOthers(pool, centres);
         });
+    }
+
+    /** Sixteen random tokens are so close together less than once in fifty million rings. */
+    private static boolean isBunched(Collection<Member> members, BigInteger space) {
+        List<BigInteger> tokens = members.stream()
+                .flatMap(member -> member.tokens.keySet().stream())
+                .toList();
+        return tokens.size() >= 16
+                && Collections.max(tokens).subtract(Collections.min(tokens)).compareTo(space.shiftRight(2)) < 0;
     }
 
     private static boolean anyToken(Map<Pool, Map<String, Member>> centres, Predicate<BigInteger> wanted) {
@@ -198,7 +214,7 @@ final class CassandraImporter {
                         })));
     }
 
-    private static void tellOfOthers(Pool pool, Map<Pool, Map<String, Member>> centres) {
+    private static void reportOthers(Pool pool, Map<Pool, Map<String, Member>> centres) {
         List<String> others = centres.keySet().stream()
                 .filter(other ->
                         other != pool && !centres.getOrDefault(other, Map.of()).isEmpty())

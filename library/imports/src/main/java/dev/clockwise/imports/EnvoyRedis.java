@@ -119,7 +119,7 @@ final class EnvoyRedis {
                     other,
                     "another filter uses the cluster here and hashes in another way: owners are those of redis_proxy");
         }
-        found.forEach(use -> tellOf(pool, use, found.get(0)));
+        found.forEach(use -> report(pool, use, found.get(0)));
         readConnection(pool, cluster);
         return true;
     }
@@ -149,7 +149,7 @@ final class EnvoyRedis {
         return Fields.isTrue(Fields.mapping(use.filter, "settings"), "enable_hashtagging");
     }
 
-    private static void tellOf(Pool pool, Use use, Use first) {
+    private static void report(Pool pool, Use use, Use first) {
         if (hasTags(use) != hasTags(first)) {
             pool.warn(
                     use.place,

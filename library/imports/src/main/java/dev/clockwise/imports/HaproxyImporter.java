@@ -206,12 +206,12 @@ final class HaproxyImporter {
         private void override(Word setting) {
             Word before = given.put(setting.text(), setting);
             if (before != null) {
-                settings.leaveOut(told -> told.overridden(setting, before));
+                settings.leaveOut(reported -> reported.overridden(setting, before));
             }
         }
 
         private void leaveVariable(Word variable) {
-            settings.leaveOut(told -> told.note(
+            settings.leaveOut(reported -> reported.note(
                     variable.place(),
                     "the environment variable " + Wording.brief(variable.text())
                             + " stands as it is spelled, for its value is not known here"));
@@ -284,7 +284,7 @@ final class HaproxyImporter {
                 return;
             }
             pools.add(ended);
-            settings.tellOfLeftOut(ended);
+            settings.reportLeftOut(ended);
             HaproxyRule.chooseRule(ended, settings, servers);
             servers.forEach(server -> addNode(ended, server, settings.http));
             if (settings.cookie != null && servers.stream().anyMatch(server -> server.options().cookie)) {

@@ -12,10 +12,13 @@ final class HaproxyKeywords {
     private static final Pattern PATH = Pattern.compile("normalize-uri|(?:replace|set)-(?:path|pathq|uri)|set-query");
     private static final Pattern ANY = Pattern.compile("do-.*|lua\\..*|send-spoe-group|(?:un)?set-var.*");
 
+    /** Options of a server, and numbers, which start no line of a valid file. */
+    private static final Pattern WRAPPED = Pattern.compile("weight|backup|check|inter|rise|fall|[0-9].*");
+
     private HaproxyKeywords() {}
 
     /** Warns a pool of a line that is left out of it. */
-    static void tell(Pool pool, List<Word> line, List<Word> balance) {
+    static void report(Pool pool, List<Word> line, List<Word> balance) {
         Word first = line.get(0);
         String second = line.size() > 1 ? line.get(1).text().replaceFirst("\\(.*", "") : "";
         Word both = new Word(first.text() + " " + second, first.place());
@@ -52,12 +55,18 @@ final class HaproxyKeywords {
                     pool.ignore(both);
                 }
             }
-            case "http-request", "tcp-request" -> tellOfRule(pool, line, both, balance);
-            default -> pool.ignore(first);
+            case "http-request", "tcp-request" -> reportRule(pool, line, both, balance);
+            default -> {
+                if (WRAPPED.matcher(first.text()).matches()) {
+                    warn(pool, first, "it seems to be the rest of a wrapped line; join it with the line above");
+                } else {
+                    pool.ignore(first);
+                }
+            }
         }
     }
 
-    private static void tellOfRule(Pool pool, List<Word> rule, Word words, List<Word> balance) {
+    private static void reportRule(Pool pool, List<Word> rule, Word words, List<Word> balance) {
         boolean content = words.text().equals("tcp-request content")
                 || words.text().equals("tcp-request connection")
                 || words.text().equals("tcp-request session");

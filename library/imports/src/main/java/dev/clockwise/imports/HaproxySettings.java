@@ -82,9 +82,9 @@ final class HaproxySettings {
     }
 
     /** Reports a pool all that was left out. */
-    void tellOfLeftOut(Pool pool) {
+    void reportLeftOut(Pool pool) {
         leftOut.forEach(telling -> telling.accept(pool));
-        lines.forEach(line -> HaproxyKeywords.tell(pool, line, balance));
+        lines.forEach(line -> HaproxyKeywords.report(pool, line, balance));
     }
 
     /** What stands after the address of a server, or in default-server. */

@@ -264,7 +264,7 @@ final class NginxImporter {
                             + " was left out: nginx gives it no key by its hash");
             return;
         }
-        tellOfDns(pool, server, given.keySet(), consistent);
+        reportDns(pool, server, given.keySet(), consistent);
         if (pool.isRefused()) {
             return;
         }
@@ -274,7 +274,7 @@ final class NginxImporter {
     }
 
     /** Reports where DNS, and not the file, decides which servers there are. */
-    private static void tellOfDns(Pool pool, Word server, Set<String> options, boolean consistent) {
+    private static void reportDns(Pool pool, Word server, Set<String> options, boolean consistent) {
         String name = Wording.quoted(server.text());
         if (options.contains("service")) {
             pool.refuse(

@@ -54,7 +54,7 @@ final class RedisNodesImporter {
             throw id.isNot("the id of a node", "40 hexadecimal digits");
         }
         if (words.size() < FIELDS) {
-            throw id.error("a node must have " + FIELDS + " fields, of which the last tells its link (had "
+            throw id.error("a node must have " + FIELDS + " fields, of which the last is the state of its link (had "
                     + words.size() + ")");
         }
         List<String> flags = List.of(words.get(2).text().split(",", -1));

@@ -14,6 +14,8 @@ final class ServerNames {
     /** A variable, a part of a template, or a prompt that follows a file without a last line end. */
     private static final Pattern PLACEHOLDER = Pattern.compile("[$]|\\{\\{|<%|#$");
 
+    private static final Pattern PASTED = Pattern.compile("[\\p{Cf}\\p{Pi}\\p{Pf}]");
+
     private ServerNames() {}
 
     static void check(Pool pool, Source source) {
@@ -30,6 +32,11 @@ final class ServerNames {
             pool.warn(
                     place,
                     Wording.quoted(name) + " is taken as it is spelled: if it is a placeholder, put in its value");
+        } else if (PASTED.matcher(name).find()) {
+            pool.warn(
+                    place,
+                    Wording.quoted(name)
+                            + " has an invisible character or a typographic quote: remove it, unless the running system has it too");
         } else if (source.hadNoBreakSpaces() && name.contains(" ")) {
             pool.warn(place, "no-break spaces were read as spaces: check those in " + Wording.quoted(name));
         }

@@ -31,7 +31,8 @@ record Source(String name, String text, List<String> lines, boolean hadNoBreakSp
     private static final Pattern VERSION = Pattern.compile("[\\s{]*+\"?clockwise\"?\\s*:\\s*\"?[0-9].*");
 
     static Source of(String name, byte[] bytes) {
-        String saved = ForeignDocument.text(bytes, name);
+        // Files that were joined have byte order marks in the middle.
+        String saved = ForeignDocument.text(bytes, name).replace("\n\ufeff", "\n");
         String text = SavedText.withPlainSpaces(saved);
         return of(name, text, !text.equals(saved));
     }

@@ -69,6 +69,20 @@ class ClusterOutputTest {
     }
 
     @Test
+    void tokensThatWereCutAtTheEdgeOfAScreenAreAWarning() {
+        StringBuilder ring = new StringBuilder("Datacenter: north\nAddress Rack Status State Load Owns Token\n");
+        for (int i = -8; i < 8; i++) {
+            ring.append("192.0.2.1 r Up Normal 2 GiB ? ")
+                    .append(i * 1_000_000_000_000L)
+                    .append('\n');
+        }
+        assertThat(Samples.warnings(Samples.pool(ring.toString())))
+                .singleElement()
+                .asString()
+                .contains("cut off");
+    }
+
+    @Test
     void otherLinesAroundTheNodesAreSkipped() {
         Pool pool =
                 Samples.pool("# redis-cli cluster info\ncluster_state:ok\n" + master("192.0.2.1:7000") + "(0.52s)\n");

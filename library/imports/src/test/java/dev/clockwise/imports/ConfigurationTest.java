@@ -30,7 +30,8 @@ class ConfigurationTest {
         assertThat(remarks).extracting(Remark::isWarning).containsExactly(true, false);
         String shown = Files.readString(Path.of("../../docs/import.md"))
                 .split("```java", -1)[1]
-                .split("```", -1)[0];
+                .split("```", -1)[0]
+                .replaceAll("import .*", "");
         assertThat(Files.readString(Path.of("src/test/java/dev/clockwise/imports/ConfigurationTest.java")))
                 .containsIgnoringWhitespaces(shown);
     }

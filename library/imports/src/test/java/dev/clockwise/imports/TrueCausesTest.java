@@ -25,6 +25,10 @@ class TrueCausesTest {
             backend b~ balance uri~ server a 192.0.2.1:80 weight\u200b 9          ¦ a character beyond ASCII
             name: c~lb_policy: MAGLEV~maglev_lb_config\u200b: {}~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ a character beyond ASCII
             name: my_redis~lb_policy: MAGLEV~load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]} ¦ seems to be Redis
+            p:~  servers:~  - 192.0.2.1:6379:1 s\u200b                             ¦ an invisible character or a typographic quote
+            upstream u { hash $uri consistent; server “192.0.2.1:80”; }           ¦ an invisible character or a typographic quote
+            backend b~ balance uri~ server a 192.0.2.1:80 check~weight 2          ¦ the rest of a wrapped line
+            backend b~ balance uri~ server a 192.0.2.1:80 weight 2~0              ¦ the rest of a wrapped line
             {"pools": {"p": {"servers": ["a:1"]}}}                                ¦ no route is here
             {"pools": {"p": {"servers": ["a:1"]}}, "route": {"type": "ModifyKeyRoute", "target": "PoolRoute|p"}} ¦ may change the key
             {"pools": {"p": {"servers": ["a:1"]}}, "routes": ["PoolRoute|p", {"type": "PoolRoute", "pool": "p", "hash": {"weights": [1]}}]} ¦ another hash, salt, weights
@@ -112,6 +116,12 @@ class TrueCausesTest {
     @Test
     void aServerWithASemicolonInItsCommentIsHaproxy() {
         Pool pool = Samples.pool("backend b\n  balance uri\n  server a 192.0.2.1:80 # old; replace\n");
+        assertThat(pool.topology().nodes()).hasSize(1);
+    }
+
+    @Test
+    void joinedFilesMayEachHaveAByteOrderMark() {
+        Pool pool = Samples.pool("\ufeffdefaults\n  balance uri\n\ufeffbackend b\n  server a 192.0.2.1:80\n");
         assertThat(pool.topology().nodes()).hasSize(1);
     }
 }

@@ -71,7 +71,7 @@ final class TopologyConnection extends MemcachedConnection {
         } catch (UnknownHostException | IllegalArgumentException refused) {
             getLogger()
                     .warn(
-                            "version %d of %s is not used: %s; the last good topology holds",
+                            "version %d of %s is not used: %s; the last good topology stays active",
                             revision.version(), source.name(), refused.getMessage());
             if (refused instanceof UnknownHostException) {
                 CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS).execute(() -> prepare(revision));

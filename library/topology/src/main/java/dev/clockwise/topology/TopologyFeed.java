@@ -36,13 +36,13 @@ public final class TopologyFeed implements AutoCloseable {
     /** A topology that holds, and the problem of the update after it, if that failed. */
     private record State(Revision revision, @Nullable RuntimeException problem) {}
 
-    private final class Told implements Subscription {
+    private final class Subscriber implements Subscription {
         private final Listener listener;
         private long version = -1;
         private @Nullable RuntimeException problem;
         private volatile boolean closed;
 
-        Told(Listener listener) {
+        Subscriber(Listener listener) {
             this.listener = listener;
         }
 
@@ -54,7 +54,7 @@ public final class TopologyFeed implements AutoCloseable {
     }
 
     private final String name;
-    private final List<Told> subscriptions = new CopyOnWriteArrayList<>();
+    private final List<Subscriber> subscriptions = new CopyOnWriteArrayList<>();
     private final AtomicInteger pending = new AtomicInteger();
     private volatile State state;
 
@@ -78,10 +78,10 @@ public final class TopologyFeed implements AutoCloseable {
 
     /** See {@link TopologySource#watch}. */
     public Subscription watch(Listener listener) {
-        Told told = new Told(listener);
-        subscriptions.add(told);
+        Subscriber subscriber = new Subscriber(listener);
+        subscriptions.add(subscriber);
         tell();
-        return told;
+        return subscriber;
     }
 
     /**
@@ -126,7 +126,7 @@ public final class TopologyFeed implements AutoCloseable {
         String remedy = current.version() == Long.MAX_VALUE
                 ? "no higher " + field + " exists, so " + Wording.startLower(field)
                 : (onlyEpochs ? "set it to " : "write version: ") + (current.version() + 1) + " or more";
-        return new DocumentException(name, problem + ": " + remedy); // what stays in use is notified of all problems
+        return new DocumentException(name, problem + ": " + remedy); // the log adds which topology stays in use
     }
 
     /** Notes that an update failed; the current revision stays. A problem that lasts is logged and reported once. */
@@ -150,36 +150,36 @@ public final class TopologyFeed implements AutoCloseable {
         }
         int seen = 1;
         do {
-            for (Told told : subscriptions) {
-                tell(told, state);
+            for (Subscriber subscriber : subscriptions) {
+                report(subscriber, state);
             }
             seen = pending.addAndGet(-seen);
         } while (seen > 0);
     }
 
-    private static void tell(Told told, State state) {
-        boolean isNew = told.version < state.revision.version();
+    private static void report(Subscriber subscriber, State state) {
+        boolean isNew = subscriber.version < state.revision.version();
         if (isNew) {
-            told.version = state.revision.version();
-            call(told, listener -> listener.onRevision(state.revision));
+            subscriber.version = state.revision.version();
+            call(subscriber, listener -> listener.onRevision(state.revision));
         }
         RuntimeException problem = state.problem;
-        if (told.problem != problem) {
-            told.problem = problem;
+        if (subscriber.problem != problem) {
+            subscriber.problem = problem;
             if (problem != null) {
-                call(told, listener -> listener.onError(problem));
+                call(subscriber, listener -> listener.onError(problem));
             } else if (!isNew) {
-                call(told, Listener::onRecovery);
+                call(subscriber, Listener::onRecovery);
             }
         }
     }
 
-    private static void call(Told told, Consumer<Listener> call) {
-        if (told.closed) {
+    private static void call(Subscriber subscriber, Consumer<Listener> call) {
+        if (subscriber.closed) {
             return;
         }
         try {
-            call.accept(told.listener);
+            call.accept(subscriber.listener);
         } catch (Throwable e) {
             // Even an Error: if it came through here, nobody would be notified any more.
             LOG.error("a topology listener failed, the others go on", e);
@@ -189,6 +189,6 @@ public final class TopologyFeed implements AutoCloseable {
     /** Ends all subscriptions. */
     @Override
     public void close() {
-        subscriptions.forEach(Told::close);
+        subscriptions.forEach(Subscriber::close);
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The one place that informs all routers which topology holds, and through which it is changed.
+ * The one place from which all routers learn the current topology, and through which it is changed.
  *
  * <p>Versions never run back: a source adopts a topology only when its version is above that of the one it holds. An update
  * that cannot be read, or breaks this rule, is reported to listeners and the last good topology stays. Thread-safe.

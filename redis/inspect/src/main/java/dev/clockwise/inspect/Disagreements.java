@@ -20,7 +20,7 @@ final class Disagreements {
     private final String self;
     private final Consumer<String> log;
     private final Map<Pair, Long> firstSeen = new HashMap<>();
-    private final Set<Pair> told = new HashSet<>();
+    private final Set<Pair> reported = new HashSet<>();
 
     Disagreements(String self, Consumer<String> log) {
         this.self = self;
@@ -40,7 +40,7 @@ final class Disagreements {
         }
         if (firstSeen.size() > MOST) {
             firstSeen.clear();
-            told.clear();
+            reported.clear();
         }
         long version = own.get(0).version();
         for (Presence other : plates) {
@@ -52,7 +52,7 @@ final class Disagreements {
             }
             Pair pair = new Pair(version, other.router(), other.version());
             long seconds = second - firstSeen.computeIfAbsent(pair, absent -> second);
-            if ((other.version() == version || seconds >= LONG_SECONDS) && told.add(pair)) {
+            if ((other.version() == version || seconds >= LONG_SECONDS) && reported.add(pair)) {
                 String what = other.version() == version
                         ? "serves another topology under the same version " + version
                         : "has served version " + other.version() + " for " + seconds

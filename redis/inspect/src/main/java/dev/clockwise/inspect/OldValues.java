@@ -81,8 +81,8 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
             BlockingNodeClient.each(gaining, node -> {
                 long left = end - System.nanoTime();
                 if (left > 0) {
-                    try (BlockingNodeClient visit = new BlockingNodeClient(nodes, node, left)) {
-                        sample(visit, samples);
+                    try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, left)) {
+                        sample(client, samples);
                     } catch (MoveException ignored) {
                         // What was seen until now counts. A node without a sample is reported as unchecked.
                     }
@@ -100,21 +100,21 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
                             .toList());
         }
 
-        private void sample(BlockingNodeClient visit, Map<Node, Holder> samples) {
-            Node node = visit.node();
+        private void sample(BlockingNodeClient client, Map<Node, Holder> samples) {
+            Node node = client.node();
             Map<Node, Boolean> sources = new HashMap<>();
             long keys = 0;
-            while (visit.hasKeys(SAMPLE)) {
-                long gained = visit.nextKeys().stream()
+            while (client.hasKeys(SAMPLE)) {
+                long gained = client.nextKeys().stream()
                         .filter(key -> after.owner(key).id().equals(node.id()))
                         .filter(key ->
                                 sources.computeIfAbsent(before.owner(key), owner -> servesElsewhere(owner, node)))
                         .count();
-                if (!early.getAsBoolean() || (keys == 0 && gained > 0 && isServedAlready(visit))) {
+                if (!early.getAsBoolean() || (keys == 0 && gained > 0 && isServedAlready(client))) {
                     return;
                 }
                 keys += gained;
-                samples.put(node, new Holder(node, keys, visit.seen(), visit.sawAll()));
+                samples.put(node, new Holder(node, keys, client.seen(), client.sawAll()));
             }
         }
 
@@ -126,9 +126,9 @@ public record OldValues(List<Holder> found, List<String> unchecked) {
         }
 
         /** Another router may have made the change first. Then its clients have written here with good right. */
-        private boolean isServedAlready(BlockingNodeClient visit) {
-            String role = Presence.role(after.topology(), visit.node());
-            return Presence.in(visit.clients()).stream()
+        private boolean isServedAlready(BlockingNodeClient client) {
+            String role = Presence.role(after.topology(), client.node());
+            return Presence.in(client.clients()).stream()
                     .anyMatch(plate -> plate.serves().equals(role));
         }
     }

@@ -91,8 +91,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
         Map<Node, String> problems = new ConcurrentHashMap<>();
         try (Nodes nodes = Nodes.open(all, revision.version(), options)) {
             BlockingNodeClient.each(all, node -> {
-                try (BlockingNodeClient visit = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
-                    in(visit.clients(), node, revision)
+                try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
+                    in(client.clients(), node, revision)
                             .forEach((name, router) -> routers.merge(name, router, (a, b) -> a.with(b, a.nodes() + 1)));
                 } catch (MoveException e) {
                     problems.put(node, String.valueOf(e.getMessage()));

@@ -3,6 +3,8 @@ package dev.clockwise.wire;
 /**
  * What the other side said is not of the protocol, or over a limit. The connection cannot go on, for nobody knows where
  * the next frame begins. It has no stack trace: its cause is what was received.
+ *
+ * @hidden internal
  */
 public final class ProtocolException extends RuntimeException {
 

@@ -77,7 +77,7 @@ final class ProxiedConnection {
                 return Long.MAX_VALUE;
             }
             adopt(wanted);
-            tellEnd();
+            reportEnd();
             pass(requests, client, target, true, now);
             if (!closed) {
                 pass(replies, target, client, false, now);
@@ -103,7 +103,7 @@ final class ProxiedConnection {
         }
     }
 
-    private void tellEnd() throws IOException {
+    private void reportEnd() throws IOException {
         if (fault.kind() == Fault.Kind.HALF_CLOSED && !halfClosed) {
             halfClosed = true;
             spoiled = true;

@@ -8,7 +8,11 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 
-/** Refuses YAML that seems cut off, because the first half of a list is a valid list. Half of JSON is never valid. */
+/**
+ * Refuses YAML that seems cut off, because the first half of a list is a valid list. Half of JSON is never valid.
+ *
+ * @hidden internal
+ */
 public final class CutFiles {
 
     /** A full disk cuts a file at the end of a block. So does a killed writer that has a buffer. */

@@ -9,7 +9,11 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Who may do what with a file. Stateless, so thread-safe. */
+/**
+ * Who may do what with a file. Stateless, so thread-safe.
+ *
+ * @hidden internal
+ */
 public final class FileRights {
 
     private FileRights() {}

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What reports, without reading it, that a file has changed. Links are followed.
+ * What shows, without reading it, that a file has changed. Links are followed.
  *
  * @param key what distinguishes one file from another of the same name, such as the inode; null where the system has none
  * @param problem why there is no file to be seen; null where there is one

@@ -121,7 +121,7 @@ public final class FileStore implements Store {
         scheduler.after(interval, () -> look(watcher, null));
     }
 
-    private void look(Watcher watcher, @Nullable FileStamp told) {
+    private void look(Watcher watcher, @Nullable FileStamp reported) {
         if (closing.getCount() == 0) {
             return;
         }
@@ -129,7 +129,7 @@ public final class FileStore implements Store {
         boolean atRest = stamp.equals(seen) || stamp.isWhole();
         seen = stamp;
         scheduler.after(interval, () -> look(watcher, atRest ? stamp : null));
-        if (atRest && !stamp.equals(told)) {
+        if (atRest && !stamp.equals(reported)) {
             rested = stamp;
             watcher.onChange();
         }

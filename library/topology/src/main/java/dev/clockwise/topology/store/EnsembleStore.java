@@ -163,17 +163,17 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
     }
 
     private void follow(Watcher watcher) {
-        OptionalLong told = OptionalLong.empty();
+        OptionalLong reported = OptionalLong.empty();
         try {
             do {
                 try {
                     OptionalLong stamp = OptionalLong.of(patiently(() -> tryWatch(watcher)));
-                    if (!stamp.equals(told)) {
-                        told = stamp;
+                    if (!stamp.equals(reported)) {
+                        reported = stamp;
                         watcher.onChange();
                     }
                 } catch (RuntimeException e) {
-                    told = OptionalLong.empty();
+                    reported = OptionalLong.empty();
                     if (closed.getCount() > 0) {
                         watcher.onAway(
                                 e instanceof StoreException known

@@ -217,14 +217,14 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     /** The member that reports a change has it already. So this read needs no sync, and a hold ends sooner. */
     private void bring(ZooKeeper session, Watcher watcher) {
-        AsyncCallback.DataCallback tell = (code, path, context, bytes, stat) -> {
+        AsyncCallback.DataCallback report = (code, path, context, bytes, stat) -> {
             if (code == KeeperException.Code.OK.intValue() && bytes != null) {
                 watcher.onWritten(new Content(bytes, stat.getMzxid()));
             } else {
                 watcher.onChange();
             }
         };
-        session.getData(address.path(), false, tell, null);
+        session.getData(address.path(), false, report, null);
     }
 
     /** Makes a call after the member has caught up with its leader. A session keeps its order, so both leave at once. */

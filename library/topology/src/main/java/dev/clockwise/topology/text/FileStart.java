@@ -11,8 +11,9 @@ import java.io.PushbackInputStream;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
-/** The first bytes of a stream, which report how it is packed and encoded. */
+/** The first bytes of a stream, which show how it is packed and encoded. */
 final class FileStart {
 
     /** Enough bytes for each signature and byte order mark. */
@@ -23,6 +24,8 @@ final class FileStart {
     /** The mark of UTF-32LE begins with that of UTF-16LE, so it comes first. */
     private static final List<Charset> MARKED =
             List.of(UTF_8, Charset.forName("UTF-32LE"), Charset.forName("UTF-32BE"), UTF_16LE, UTF_16BE);
+
+    private static final Pattern FIRST_LINE_IN_ASCII = Pattern.compile("[ -~]{2,}\r?\n");
 
     private static final String GZIP = "\037\213\010";
 
@@ -121,6 +124,9 @@ final class FileStart {
      * @param high the index of the high byte in a pair
      */
     private boolean isUtf16(int high) {
+        if (FIRST_LINE_IN_ASCII.matcher(head).lookingAt()) {
+            return false;
+        }
         int pairs = head.length() / 2;
         int ascii = 0;
         for (int i = 0; i < pairs; i++) {

@@ -60,7 +60,7 @@ public final class Audit implements AutoCloseable {
 
     /** One Redis process. Several nodes may name it, even by different addresses. */
     static final class Server {
-        final BlockingNodeClient visit;
+        final BlockingNodeClient client;
         final List<Node> nodes = new ArrayList<>();
         final Set<Value.Text> strayKeys = new LinkedHashSet<>();
 
@@ -71,8 +71,8 @@ public final class Audit implements AutoCloseable {
         private long stray;
         private long onlyCopies;
 
-        private Server(BlockingNodeClient visit) {
-            this.visit = visit;
+        private Server(BlockingNodeClient client) {
+            this.client = client;
         }
 
         boolean isActive() {
@@ -97,11 +97,11 @@ public final class Audit implements AutoCloseable {
                     .toList();
             return new Count(
                     nodes.stream().map(Node::id).toList(),
-                    visit.seen(),
+                    client.seen(),
                     stray,
                     onlyCopies,
                     examples,
-                    visit.sawAll() && problem == null,
+                    client.sawAll() && problem == null,
                     problem);
         }
     }
@@ -137,22 +137,22 @@ public final class Audit implements AutoCloseable {
                 .map(node -> new Server(new BlockingNodeClient(nodes, node, Long.MAX_VALUE)))
                 .toList();
         BlockingNodeClient.each(
-                all, server -> server.attempt(() -> server.runId = server.visit.field("server", "run_id")));
+                all, server -> server.attempt(() -> server.runId = server.client.field("server", "run_id")));
         Map<String, Server> byRunId = new HashMap<>();
         for (Server each : all) {
             Server server = each.runId == null ? each : byRunId.computeIfAbsent(each.runId, any -> each);
             if (server.nodes.isEmpty()) {
                 servers.add(server);
             }
-            server.nodes.add(each.visit.node());
-            byNode.put(each.visit.node().id(), server);
+            server.nodes.add(each.client.node());
+            byNode.put(each.client.node().id(), server);
         }
     }
 
     private void scan(Server server, long budget) {
-        while (server.visit.hasKeys(budget)) {
+        while (server.client.hasKeys(budget)) {
             Map<Server, List<byte[]>> byOwner = new HashMap<>();
-            for (byte[] key : server.visit.nextKeys()) {
+            for (byte[] key : server.client.nextKeys()) {
                 Server owner = byNode.get(placement.owner(key).id());
                 if (owner != null && !owner.equals(server) && remember(server, key)) {
                     byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(key);
@@ -161,7 +161,7 @@ public final class Audit implements AutoCloseable {
             byOwner.forEach((owner, keys) -> {
                 server.stray += keys.size();
                 server.onlyCopies += keys.size();
-                owner.attempt(() -> server.onlyCopies -= owner.visit.number(owner.visit.ask("EXISTS", keys)));
+                owner.attempt(() -> server.onlyCopies -= owner.client.number(owner.client.ask("EXISTS", keys)));
             });
         }
     }

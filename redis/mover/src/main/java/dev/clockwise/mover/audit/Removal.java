@@ -82,7 +82,7 @@ public final class Removal {
                 throw new MoveException(name(server)
                         + " could not be read, so other nodes may serve its keys: try again when it answers");
             }
-            requirePrimary(server.visit.node(), server.visit.field("replication", "role"));
+            requirePrimary(server.client.node(), server.client.field("replication", "role"));
             check(server);
         }
         servers.stream()
@@ -115,12 +115,12 @@ public final class Removal {
 
     /** Checks the fence and the routers at a server. Gives the routers. */
     private List<Presence> check(Server server) {
-        long fence = server.visit.fence();
+        long fence = server.client.fence();
         if (fence > revision.version()) {
             throw new MoveException(name(server) + " is fenced at version " + fence + ", and the topology has version "
                     + revision.version() + ": name the newest one");
         }
-        List<Presence> plates = Presence.in(server.visit.clients());
+        List<Presence> plates = Presence.in(server.client.clients());
         if (plates.isEmpty() && server.isActive() && !trusted) {
             throw new MoveException(
                     "no router is connected to " + name(server) + ", so none confirms the topology" + TRUST);
@@ -156,29 +156,29 @@ public final class Removal {
     }
 
     private void delete(Server server, List<byte[]> batch) {
-        BlockingNodeClient visit = server.visit;
-        visit.ask("WATCH", Nodes.FENCE);
-        visit.ask("WATCH", batch);
+        BlockingNodeClient client = server.client;
+        client.ask("WATCH", Nodes.FENCE);
+        client.ask("WATCH", batch);
         long life =
                 check(server).stream().mapToLong(Presence::standInMillis).max().orElse(0);
-        List<byte[]> keys = life == 0 ? batch : outliving(visit, batch, life);
+        List<byte[]> keys = life == 0 ? batch : outliving(client, batch, life);
         checkSource();
         if (keys.isEmpty()) {
-            visit.ask("UNWATCH");
+            client.ask("UNWATCH");
             return;
         }
-        visit.ask("MULTI");
-        visit.ask("UNLINK", keys);
-        if (visit.ask("EXEC") instanceof Value.Values replies) {
-            removed += visit.number(replies.values().get(0));
+        client.ask("MULTI");
+        client.ask("UNLINK", keys);
+        if (client.ask("EXEC") instanceof Value.Values replies) {
+            removed += client.number(replies.values().get(0));
             gone += keys.size();
         }
     }
 
     /** Leaves out the keys that a stand-in may serve. They expire soon anyway. */
-    private static List<byte[]> outliving(BlockingNodeClient visit, List<byte[]> keys, long millis) {
+    private static List<byte[]> outliving(BlockingNodeClient client, List<byte[]> keys, long millis) {
         long[] left =
-                visit.askEach("PTTL", keys).stream().mapToLong(visit::number).toArray();
+                client.askEach("PTTL", keys).stream().mapToLong(client::number).toArray();
         return IntStream.range(0, left.length)
                 .filter(i -> left[i] < 0 || left[i] > millis)
                 .mapToObj(keys::get)
@@ -186,6 +186,6 @@ public final class Removal {
     }
 
     private static String name(Server server) {
-        return "node " + server.visit.node().quotedId();
+        return "node " + server.client.node().quotedId();
     }
 }

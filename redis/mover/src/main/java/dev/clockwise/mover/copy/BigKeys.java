@@ -34,7 +34,7 @@ final class BigKeys {
     private final BatchSizer budget;
     private final Map<Key, Known> known = new LinkedHashMap<>();
     private final Set<Key> stale = new LinkedHashSet<>();
-    private final Queue<BigKey> untold = new ConcurrentLinkedQueue<>();
+    private final Queue<BigKey> unreported = new ConcurrentLinkedQueue<>();
 
     BigKeys(Source source) {
         this.source = source;
@@ -44,7 +44,7 @@ final class BigKeys {
     void found(Key key, BigKey size) {
         OnePiece.requireFits(size);
         if (!isBig(key)) {
-            untold.add(size);
+            unreported.add(size);
         }
         known.computeIfAbsent(key, first -> new Known(size)).size = size;
         stale.add(key);
@@ -52,7 +52,7 @@ final class BigKeys {
 
     /** Thread-safe. */
     void takeNew(Consumer<BigKey> each) {
-        for (BigKey big = untold.poll(); big != null; big = untold.poll()) {
+        for (BigKey big = unreported.poll(); big != null; big = unreported.poll()) {
             each.accept(big);
         }
     }

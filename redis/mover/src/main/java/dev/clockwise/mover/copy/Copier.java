@@ -61,7 +61,7 @@ public final class Copier implements AutoCloseable {
     private final Map<String, Source> sources = new LinkedHashMap<>();
     private final Map<String, Target> targets = new LinkedHashMap<>();
     private long begun;
-    private long told;
+    private long reported;
     private long nanosPerKey = Copied.estimate(1, 0).toNanos();
     private long doubtedStreams;
 
@@ -103,7 +103,7 @@ public final class Copier implements AutoCloseable {
                 })
                 .thenCompose(watching -> {
                     begun = nodes.nanoTime();
-                    told = begun;
+                    reported = begun;
                     return keepingListsShort(Source::copyAll);
                 })
                 .thenCompose(
@@ -314,7 +314,7 @@ public final class Copier implements AutoCloseable {
             restless = nanosFor(big) > BIG_IN_HOLD_NANOS ? big : List.of();
             lastCopyTime = Duration.ofNanos(
                     (waiting() + doubtedStreams) * nanosPerKey + Math.min(BIG_IN_HOLD_NANOS, nanosFor(big)));
-            tell();
+            report();
             return result;
         }));
     }
@@ -352,19 +352,19 @@ public final class Copier implements AutoCloseable {
     }
 
     private void progressed() {
-        if (progress.keys() == 0 || nodes.nanoTime() - told >= 2 * MOMENT_NANOS) {
-            tell();
+        if (progress.keys() == 0 || nodes.nanoTime() - reported >= 2 * MOMENT_NANOS) {
+            report();
         }
     }
 
     /** The slowest scan decides the time left. Changed and big keys may need several copies, so their part is less sure. */
-    private void tell() {
-        told = nodes.nanoTime();
+    private void report() {
+        reported = nodes.nanoTime();
         List<BigKey> big = bigWaiting();
         long unread = sources.values().stream().mapToLong(Source::unread).sum();
         double restOfScan =
                 sources.values().stream().mapToDouble(Source::restOfScan).max().orElse(0);
-        long scan = Math.max((long) ((told - begun) * restOfScan), pace.nanos(unread, 0));
+        long scan = Math.max((long) ((reported - begun) * restOfScan), pace.nanos(unread, 0));
         long rest = Math.max(
                 waiting() * nanosPerKey + nanosFor(big),
                 pace.nanos(waiting(), big.stream().mapToLong(BigKey::bytes).sum()));

@@ -31,7 +31,7 @@ final class Move {
     private final Revision begun;
     private final MovingKeys moving;
     private final Servers servers;
-    private final FenceBarrier seal;
+    private final FenceBarrier barrier;
     private final Copier copier;
 
     private final BigKeyPauses pauses;
@@ -46,14 +46,14 @@ final class Move {
         this.begun = begun;
         this.moving = moving;
         this.servers = servers;
-        this.seal = new FenceBarrier(job, servers);
+        this.barrier = new FenceBarrier(job, servers);
         this.copier = new Copier(
                 servers.nodes(),
                 moving,
                 servers.sides().sources(),
                 servers.sides().targets(),
                 job.options().throttle());
-        this.pauses = new BigKeyPauses(job, copier, seal, begun.version(), this::tellOfBigKeys);
+        this.pauses = new BigKeyPauses(job, copier, barrier, begun.version(), this::reportBigKeys);
     }
 
     /** M1: takes the document over, and then acts under its own version only. Returns after the switch. */
@@ -77,14 +77,14 @@ final class Move {
     private void run() {
         waits.meanwhile(this::lookAround);
         servers.requireApart(Set.of());
-        seal.requireRouters(begun.version());
+        barrier.requireRouters(begun.version());
 
         tally.step(Step.CLEAN);
-        seal.againstMovers(begun.version()); // M2
+        barrier.againstMovers(begun.version()); // M2
         cleanTargets(); // M3
 
         tally.step(Step.COPY);
-        waits.meanwhile(this::tellAndLookAround);
+        waits.meanwhile(this::reportAndLookAround);
         waits.await(copier.copy()); // M4
         tally.step(Step.COMPARE);
         tally.compared(waits.await(copier.compare()));
@@ -112,9 +112,9 @@ final class Move {
         tally.step(Step.HOLD);
         Revision holding = document.publish(document.own().thenHolding(job.deadlineFor(expected))); // M5
         tally.step(Step.SEAL);
-        if (!seal.againstRouters(holding.version(), begun.version())) { // M6
+        if (!barrier.againstRouters(holding.version(), begun.version())) { // M6
             pauses.release();
-            seal.requireRouters(document.own().version());
+            barrier.requireRouters(document.own().version());
             tally.note("a hold was given up, because a router heard of it late: it is tried again");
             return false;
         }
@@ -149,7 +149,7 @@ final class Move {
 
     /** Runs the code of the hold once, while no client waits for it. */
     private void rehearseHold() {
-        seal.prepareHold(begun.version());
+        barrier.prepareHold(begun.version());
         waits.await(copier.catchUp());
         waits.await(copier.finish());
     }
@@ -166,13 +166,13 @@ final class Move {
             }
             throw e;
         }
-        tellOfBigKeys();
+        reportBigKeys();
         if (hasBigKeys) {
             new Durability(job).ensure(servers.sources(), servers.targets());
         }
     }
 
-    private void tellOfBigKeys() {
+    private void reportBigKeys() {
         copier.takeNewBigKeys(big -> {
             hasBigKeys = true;
             job.options().progress().found(big);
@@ -184,9 +184,9 @@ final class Move {
         return job.options().longestHold().multipliedBy(holds).dividedBy(12);
     }
 
-    private void tellAndLookAround() {
+    private void reportAndLookAround() {
         tally.copied(copier.progress());
-        tellOfBigKeys();
+        reportBigKeys();
         lookAround();
     }
 

@@ -151,7 +151,7 @@ public final class Mover implements AutoCloseable {
                 }
                 if (problem != null && (!problem.isRetryable() || round >= MOST_ATTEMPTS)) {
                     Optional.ofNullable(giveUp(job, found, after, tookOver)).ifPresent(job.tally()::note);
-                    return end(job, End.FAILED, problem.getMessage() + "; the old owners serve all keys");
+                    return end(job, End.FAILED, problem.getMessage() + "; no key has changed its owner");
                 }
                 if (problem != null) {
                     job.tally().note("the copy begins again: " + problem.getMessage());

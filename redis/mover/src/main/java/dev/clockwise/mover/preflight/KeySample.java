@@ -21,7 +21,7 @@ final class KeySample {
     private static final int SEARCH = 1_000_000;
     private static final long UNEXPLAINED_BYTES = 8 << 20;
 
-    private final BlockingNodeClient visit;
+    private final BlockingNodeClient client;
     private final MovingKeys moving;
     private final String server;
     private final long total;
@@ -34,31 +34,31 @@ final class KeySample {
     private double smallBytes;
 
     /** Nothing is asked yet. The server has {@code total} keys. */
-    KeySample(BlockingNodeClient visit, MovingKeys moving, long total) {
-        this.visit = visit;
+    KeySample(BlockingNodeClient client, MovingKeys moving, long total) {
+        this.client = client;
         this.moving = moving;
-        this.server = MovingKeys.server(visit.node());
+        this.server = MovingKeys.server(client.node());
         this.total = total;
     }
 
     /** Walks. The server's keys take {@code bytes} of memory. */
     void take(long bytes, boolean allKeys) {
-        List<byte[]> first = visit.nextKeys();
-        smallBytes = visit.await("MEMORY", sizes(first)).stream()
+        List<byte[]> first = client.nextKeys();
+        smallBytes = client.await("MEMORY", sizes(first)).stream()
                 .mapToLong(size -> size instanceof Value.Number number ? number.number() : 0)
                 .filter(size -> size <= BigKey.BYTES)
                 .average()
                 .orElse(0);
         count(first);
         boolean unexplained = bytes - smallBytes * total > Math.max(UNEXPLAINED_BYTES, bytes / 10);
-        while (visit.hasKeys(allKeys ? Long.MAX_VALUE : unexplained ? SEARCH : USUAL)) {
-            count(visit.nextKeys());
+        while (client.hasKeys(allKeys ? Long.MAX_VALUE : unexplained ? SEARCH : USUAL)) {
+            count(client.nextKeys());
         }
     }
 
     private CompletableFuture<List<Value>> sizes(List<byte[]> keys) {
         List<CompletableFuture<Value>> sizes = keys.stream()
-                .map(key -> visit.line().ask(List.of("MEMORY", "USAGE"), List.of(key)))
+                .map(key -> client.line().ask(List.of("MEMORY", "USAGE"), List.of(key)))
                 .toList();
         return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> sizes.stream().map(CompletableFuture::join).toList());
@@ -76,12 +76,12 @@ final class KeySample {
                 inTheWay++;
             }
         }
-        big.addAll(visit.await("EVAL", BigKey.among(visit.line(), going)));
+        big.addAll(client.await("EVAL", BigKey.among(client.line(), going)));
     }
 
     /** Whether all keys were seen. Else the figures are estimates. */
     boolean isWhole() {
-        return visit.sawAll();
+        return client.sawAll();
     }
 
     /** The big keys seen that leave. */
@@ -112,6 +112,6 @@ final class KeySample {
     }
 
     private long scaled(long seen) {
-        return isWhole() || seen == 0 ? seen : Math.round((double) seen * total / visit.seen());
+        return isWhole() || seen == 0 ? seen : Math.round((double) seen * total / client.seen());
     }
 }

@@ -69,8 +69,8 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
         try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
             BlockingNodeClient.each(sides.all(), node -> {
                 String server = MovingKeys.server(node);
-                try (BlockingNodeClient visit = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
-                    surveys.put(server, Survey.of(visit, present, moving, taking.contains(server), allKeys));
+                try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
+                    surveys.put(server, Survey.of(client, present, moving, taking.contains(server), allKeys));
                 } catch (MoveException e) {
                     findings.add(noAnswer(node, String.valueOf(e.getMessage())));
                 }

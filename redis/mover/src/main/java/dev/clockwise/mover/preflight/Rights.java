@@ -23,27 +23,27 @@ record Rights(boolean known, List<String> missing, boolean maySave, boolean mayA
             TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
     private static final String TARGETS = ALL + ", MSET k v, RESTORE k 0 v";
 
-    static Rights of(BlockingNodeClient visit, boolean takes) {
+    static Rights of(BlockingNodeClient client, boolean takes) {
         try {
-            visit.ask("MULTI");
+            client.ask("MULTI");
         } catch (MoveException noTransactions) {
             return new Rights(false, List.of(), true, true);
         }
         Map<String, CompletableFuture<String>> answers = new LinkedHashMap<>();
         for (String command : (takes ? TARGETS : ALL).split(",\\s", -1)) {
-            answers.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(visit, command));
+            answers.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(client, command));
         }
-        CompletableFuture<String> save = queue(visit, "BGSAVE");
-        CompletableFuture<String> announce = queue(visit, "PUBLISH " + Notifications.SWITCH_CHANNEL + " 0");
-        CompletableFuture<String> listen = queue(visit, "SUBSCRIBE " + Notifications.SWITCH_CHANNEL);
-        visit.ask("DISCARD");
+        CompletableFuture<String> save = queue(client, "BGSAVE");
+        CompletableFuture<String> announce = queue(client, "PUBLISH " + Notifications.SWITCH_CHANNEL + " 0");
+        CompletableFuture<String> listen = queue(client, "SUBSCRIBE " + Notifications.SWITCH_CHANNEL);
+        client.ask("DISCARD");
         answers.values().removeIf(answer -> !answer.join().matches(".*(no permissions to run|unknown command).*"));
         return new Rights(
                 true, List.copyOf(answers.keySet()), isAllowed(save), isAllowed(announce) && isAllowed(listen));
     }
 
-    private static CompletableFuture<String> queue(BlockingNodeClient visit, String command) {
-        return visit.line().ask(command.split(" ", -1)).handle((queued, problem) -> String.valueOf(problem));
+    private static CompletableFuture<String> queue(BlockingNodeClient client, String command) {
+        return client.line().ask(command.split(" ", -1)).handle((queued, problem) -> String.valueOf(problem));
     }
 
     private static boolean isAllowed(CompletableFuture<String> answer) {

@@ -36,8 +36,8 @@ final class SharedServers {
             }
         }
         BlockingNodeClient.each(others.values(), node -> {
-            try (BlockingNodeClient visit = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
-                Node twin = byRunId.get(visit.field("server", "run_id"));
+            try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
+                Node twin = byRunId.get(client.field("server", "run_id"));
                 if (twin != null) {
                     findings.add(same(twin, node));
                 }

@@ -71,7 +71,7 @@ final class Cast {
     /** Starts a router from a document that may be old, as its local copy may be. */
     void startRouter(Revision known) {
         Program program = new Program(this, "router" + ++programs, 1 + world.below(2), known);
-        world.tell("#", program, "starts with version", known.version());
+        world.report("#", program, "starts with version", known.version());
         FleetOptions options = FleetOptions.of(program.named(NodeOptions.of("router")));
         RedisRouter router = new RedisRouter(program.source, program, options, FailurePolicy.STAND_IN_LIFE);
         RunningRouter running = new RunningRouter(
@@ -110,7 +110,7 @@ final class Cast {
                 .withProgress(new Progress() {
                     @Override
                     public void step(Step step) {
-                        world.tell("#", program, "begins", step);
+                        world.report("#", program, "begins", step);
                         program.step = step;
                         traffic.burst();
                         cues.stepping(program);
@@ -119,7 +119,7 @@ final class Cast {
 
                     @Override
                     public void note(String line) {
-                        world.tell("#", program, "notes:", line);
+                        world.report("#", program, "notes:", line);
                     }
                 });
         RunningMover running = new RunningMover(program, new Mover(program.source, options, program, program::await));
@@ -127,7 +127,7 @@ final class Cast {
         program.end.then(() -> movers.remove(running));
         world.start(program.toString(), () -> {
             Outcome outcome = work.apply(running.mover());
-            world.tell("#", program, "ends:", outcome.end(), Objects.toString(outcome.problem(), ""));
+            world.report("#", program, "ends:", outcome.end(), Objects.toString(outcome.problem(), ""));
             outcomes.add(outcome);
             program.kill();
         });

@@ -41,7 +41,7 @@ final class Client implements ReplySink {
 
     /** Sends words that spaces separate. */
     void ask(String request, Consumer<Value> then) {
-        world.tell("client of", router, "asks", request);
+        world.report("client of", router, "asks", request);
         open.add(new Asked(request, then));
         byte[] bytes = Resp.texts(List.of(request.split(" ", -1))).getBytes(ISO_8859_1);
         loop.execute(() -> requireNonNull(session).received(Unpooled.wrappedBuffer(bytes)));
@@ -56,7 +56,7 @@ final class Client implements ReplySink {
 
     private void hear(Value reply) {
         Asked asked = open.remove();
-        world.tell("client of", router, "hears", asked.request(), "=>", reply);
+        world.report("client of", router, "hears", asked.request(), "=>", reply);
         asked.then().accept(reply);
         if (open.isEmpty()) {
             loop.execute(() -> requireNonNull(session).close());

@@ -226,7 +226,7 @@ final class Faults {
 
     /** The store gets the publish at once, or when the mover has given up. */
     private void loseNextConfirmation(Program mover) {
-        world.tell("!", mover, "will not know what became of its publish");
+        world.report("!", mover, "will not know what became of its publish");
         if (world.chance(60)) {
             mover.source.confirmations = cues.millis(2001, 2200);
         } else {
@@ -236,29 +236,29 @@ final class Faults {
     }
 
     private void deafen(Program program, Gate end) {
-        world.tell("!", program, "gets no news from the store");
+        world.report("!", program, "gets no news from the store");
         program.source.news = end;
     }
 
     private void cutFromStore(Program program, Gate end) {
-        world.tell("!", program, "is cut off from the store");
+        world.report("!", program, "is cut off from the store");
         program.source.news = end;
         program.source.reads = end;
         program.source.proposals = end;
     }
 
     private void delayRequests(Wire wire, Gate end) {
-        world.tell("!", wire, "carries requests late");
+        world.report("!", wire, "carries requests late");
         wire.up.holdUntil(end);
     }
 
     private void delayReplies(Wire wire, Gate end) {
-        world.tell("!", wire, "carries replies late");
+        world.report("!", wire, "carries replies late");
         wire.down.holdUntil(end);
     }
 
     private void acceptLate(Program program, Gate end) {
-        world.tell("!", program, "has its connections accepted late");
+        world.report("!", program, "has its connections accepted late");
         program.accepting = end;
         program.wires.forEach(Wire::cut);
     }
@@ -276,7 +276,7 @@ final class Faults {
     }
 
     private void pressControlC() {
-        world.tell("!", "Ctrl-C");
+        world.report("!", "Ctrl-C");
         cast.movers.forEach(running -> running.mover().stop());
     }
 

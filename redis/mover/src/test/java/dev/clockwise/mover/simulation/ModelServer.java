@@ -33,7 +33,7 @@ final class ModelServer {
 
     /** It keeps the keys of clients, but may come back with an old fence. Ids of connections are used again. */
     void restart() {
-        world.tell("!", this, "restarts");
+        world.report("!", this, "restarts");
         List.copyOf(sessions).forEach(Session::end);
         starts++;
         lastId = 0;
@@ -43,7 +43,7 @@ final class ModelServer {
     }
 
     void loseFence() {
-        world.tell("!", this, "loses its fence");
+        world.report("!", this, "loses its fence");
         keys.remove(Fence.KEY);
     }
 

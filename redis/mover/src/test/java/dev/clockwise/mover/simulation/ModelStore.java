@@ -40,7 +40,7 @@ final class ModelStore {
     }
 
     private void publish(String who, String command, Revision next) {
-        world.tell(
+        world.report(
                 "#",
                 who,
                 "publishes version",
@@ -92,7 +92,7 @@ final class ModelStore {
 
         private void learn(Revision revision) {
             if (revision.version() > current().version()) {
-                world.tell(program, "learns version", revision.version());
+                world.report(program, "learns version", revision.version());
                 feed.adopt(sabotage.shown(program, revision));
                 feed.tell();
             }
@@ -141,7 +141,7 @@ final class ModelStore {
             CompletableFuture<Revision> answer = new CompletableFuture<>();
             program.after(PATIENCE, () -> {
                 if (answer.completeExceptionally(new StoreException(name(), "it did not answer in time"))) {
-                    world.tell(program, "gets no answer from the store");
+                    world.report(program, "gets no answer from the store");
                     unanswered.run();
                 }
             });

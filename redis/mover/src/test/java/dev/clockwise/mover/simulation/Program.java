@@ -76,13 +76,13 @@ final class Program implements Environment {
     }
 
     void stallUntil(Gate gate) {
-        world.tell("!", this, "stalls");
+        world.report("!", this, "stalls");
         awake = gate;
     }
 
     /** What it has sent still arrives. */
     void kill() {
-        world.tell("!", this, "is gone");
+        world.report("!", this, "is gone");
         wires.forEach(Wire::close);
         end.open();
     }

@@ -50,7 +50,7 @@ final class Run {
 
     static List<Violation> of(long seed, @Nullable Rule without, @Nullable StringBuilder trace) {
         try (World world = new World(seed, trace)) {
-            world.tell("# seed", seed, Plot.of(seed));
+            world.report("# seed", seed, Plot.of(seed));
             return new Run(world, Plot.of(seed), without).play();
         } catch (RuntimeException e) {
             throw new AssertionError(
@@ -86,7 +86,7 @@ final class Run {
         traffic.writeAll();
         world.sleep(20 * World.MILLIS);
 
-        world.tell("# the faults end");
+        world.report("# the faults end");
         cast.cues.clear();
         awaitMovers();
         world.sleep(20 * World.MILLIS);
@@ -150,7 +150,7 @@ final class Run {
 
     private void require(boolean good, Harm harm, String text) {
         if (!good) {
-            world.tell("#", harm, text);
+            world.report("#", harm, text);
             violations.add(new Violation(harm, text));
         }
     }

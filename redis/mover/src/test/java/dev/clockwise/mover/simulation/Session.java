@@ -79,7 +79,7 @@ final class Session {
     }
 
     private void answer(Command command, String reply) {
-        world.tell(wire, command, "=>", reply);
+        world.report(wire, command, "=>", reply);
         wire.reply(reply);
     }
 
@@ -151,7 +151,7 @@ final class Session {
     }
 
     private void block(Command command) {
-        world.tell(wire, command, "waits");
+        world.report(wire, command, "waits");
         blocked = command;
         long block = ++blocks;
         world.after((long) (Double.parseDouble(command.word(2)) * World.SECONDS), () -> {
@@ -172,7 +172,7 @@ final class Session {
         touched |= key == null ? !watched.isEmpty() : watched.contains(key);
         if ((key == null ? tracking != Tracking.OFF : tracking == Tracking.BCAST) && sabotage.names(this, key)) {
             String push = ">2\r\n" + Resp.text("invalidate") + (key == null ? "_\r\n" : Resp.texts(List.of(key)));
-            world.tell(wire, "is told", push);
+            world.report(wire, "is told", push);
             queuedBytes = wire.program.isStalled() ? queuedBytes + (1 << 20) : 0;
             world.after(key == null ? 0 : 10 * World.MICROS, () -> wire.reply(push));
         }

@@ -60,7 +60,7 @@ final class Wire {
     /** The program sees a reset now. The server learns of it behind the last bytes. */
     void cut() {
         if (!closed && cast.sabotage.noticesCut(this)) {
-            cast.world.tell("!", this, "is cut");
+            cast.world.report("!", this, "is cut");
             socket.end();
         }
     }

@@ -81,7 +81,7 @@ final class World implements Ticker, AutoCloseable {
     }
 
     /** Adds a line to the trace, if one is kept. */
-    void tell(Object... parts) {
+    void report(Object... parts) {
         if (trace != null) {
             trace.append(String.format(Locale.ROOT, "%10.3f", (double) now / MILLIS));
             for (Object part : parts) {

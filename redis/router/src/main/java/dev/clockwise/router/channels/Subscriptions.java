@@ -102,13 +102,13 @@ public final class Subscriptions {
 
     /** The reply waits for the nodes. So whoever counts receivers afterwards does not count this client. */
     private void leave(Topic.Kind kind, List<String> names, PendingReply pending) {
-        List<CompletableFuture<Void>> told = new ArrayList<>();
+        List<CompletableFuture<Void>> reported = new ArrayList<>();
         ByteBuf confirmations = protocol().write(out -> {
             for (String name : names) {
                 Topic topic = topics.containsKey(kind) ? of(kind).remove(name) : null;
                 if (topic != null) {
                     bytes -= name.length() + TOPIC_OVERHEAD;
-                    told.add(topic.remove(this));
+                    reported.add(topic.remove(this));
                 }
                 confirm(out, kind, kind.unsubscribe(), name);
             }
@@ -116,7 +116,8 @@ public final class Subscriptions {
                 confirm(out, kind, kind.unsubscribe(), null);
             }
         });
-        CompletableFuture<?> unused = Stages.all(told).whenComplete((done, problem) -> pending.complete(confirmations));
+        CompletableFuture<?> unused =
+                Stages.all(reported).whenComplete((done, problem) -> pending.complete(confirmations));
     }
 
     /** Stops listening to everything. {@code then} runs when the nodes have answered, or never will. */

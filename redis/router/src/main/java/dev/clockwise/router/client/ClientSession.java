@@ -197,10 +197,10 @@ public abstract class ClientSession {
         String why = "holds " + held + " bytes, and the router has no more room (one client may hold " + memory.share()
                 + ", all together " + memory.bound() + ")";
         LOG.warn("client {} at {} is closed: it {}", id, sink.remoteAddress(), why);
-        boolean told = !closed && sink.unread() <= held / 2;
+        boolean reported = !closed && sink.unread() <= held / 2;
         Failure.Kind kind = inFlight == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
         close();
-        if (told) {
+        if (reported) {
             sink.reply(error(kind.code() + " this client " + why
                     + ": it is closed; send less before you read the replies, or raise -Xmx"));
             sink.linger();

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Exclusive connections that nobody uses at the moment. A client borrows one for a transaction or a blocking command,
  * so an idle client holds no socket at a node. Used in one event loop.
+ *
+ * @hidden internal
  */
 public final class ConnectionPool {
     /** A connection that was idle for so long is closed at the next sweep. Sweeps are as far apart. */

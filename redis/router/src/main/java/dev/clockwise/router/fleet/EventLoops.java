@@ -45,6 +45,8 @@ import java.util.random.RandomGenerator;
 /**
  * The real {@link Environment}: a thread for each event loop, the system's clock, and TCP. It uses epoll where the
  * system has it. Thread-safe.
+ *
+ * @hidden internal
  */
 public final class EventLoops implements Environment, AutoCloseable {
     /** Names are resolved anew at a connect when what is known of them is older, in seconds. */

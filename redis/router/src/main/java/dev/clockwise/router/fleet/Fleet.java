@@ -110,9 +110,9 @@ public final class Fleet implements AutoCloseable {
 
     private void returned(Node node, @Nullable Throwable problem) {
         if (problem == null) {
-            state.tell(node, health -> health.returned(true, "what was written elsewhere meanwhile is forgotten"));
+            state.report(node, health -> health.returned(true, "what was written elsewhere meanwhile is forgotten"));
         } else {
-            state.tell(node, health -> health.returned(false, "it could not be made ready: " + problem.getMessage()));
+            state.report(node, health -> health.returned(false, "it could not be made ready: " + problem.getMessage()));
         }
     }
 

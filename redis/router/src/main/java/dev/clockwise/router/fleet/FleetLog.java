@@ -11,7 +11,11 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes what happens in a router to the log. Thread-safe. */
+/**
+ * Writes what happens in a router to the log. Thread-safe.
+ *
+ * @hidden internal
+ */
 public final class FleetLog implements FleetEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
@@ -30,7 +34,7 @@ public final class FleetLog implements FleetEvents {
         }
         Topology topology = revision.topology();
         LOG.info(
-                "topology of version {} holds, epoch {}, {}",
+                "topology of version {} is active, epoch {}, {}",
                 revision.version(),
                 topology.epoch(),
                 Wording.plural(topology.nodes().size(), "node"));

@@ -34,6 +34,8 @@ import java.util.stream.Stream;
 /**
  * The nodes as one event loop reaches them. All clients of the loop share one connection to each node, so no command
  * changes threads. Used in that loop.
+ *
+ * @hidden internal
  */
 public final class FleetLoop {
     private static final long PREPARE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -22,7 +22,7 @@ final class FleetState {
     private final FleetOptions options;
     private final Consumer<Node> returning;
     private final Map<String, NodeHealth> healths = new HashMap<>();
-    private final Map<String, String> toldOfJoiners = new HashMap<>();
+    private final Map<String, String> reportedJoiners = new HashMap<>();
     private volatile RoutingTable table;
 
     /**
@@ -64,7 +64,7 @@ final class FleetState {
         if (next.version() <= table.version()) {
             return;
         }
-        toldOfJoiners.clear();
+        reportedJoiners.clear();
         healths.keySet().removeIf(id -> now.node(id).isEmpty());
         for (Node node : now.nodes()) {
             if (!Endpoint.of(node).isIn(before)) {
@@ -104,7 +104,7 @@ final class FleetState {
     }
 
     /** Changes the health of a node, if that is still a member at this address. */
-    synchronized void tell(Node node, Consumer<NodeHealth> news) {
+    synchronized void report(Node node, Consumer<NodeHealth> news) {
         NodeHealth health = healths.get(node.id());
         if (health != null && Endpoint.of(node).isIn(table.topology())) {
             news.accept(health);
@@ -122,32 +122,32 @@ final class FleetState {
             @Override
             public void connected(Node node) {
                 if (first) {
-                    tell(node, NodeHealth::connected);
+                    report(node, NodeHealth::connected);
                 }
                 reached.accept(node);
             }
 
             @Override
             public void busy(Node node) {
-                tell(node, NodeHealth::busy);
+                report(node, NodeHealth::busy);
             }
 
             @Override
             public void broke(Node node, String why) {
-                tell(node, health -> health.broke(why));
+                report(node, health -> health.broke(why));
             }
 
             @Override
             public void refused(Node node, String why) {
-                tell(node, first ? health -> health.failed(why) : health -> health.broke(why));
-                tellOfJoiner(node, why);
+                report(node, first ? health -> health.failed(why) : health -> health.broke(why));
+                reportJoiner(node, why);
             }
         };
     }
 
-    private synchronized void tellOfJoiner(Node node, String why) {
+    private synchronized void reportJoiner(Node node, String why) {
         boolean joins = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
-        if (joins && !why.equals(toldOfJoiners.put(node.id(), why))) {
+        if (joins && !why.equals(reportedJoiners.put(node.id(), why))) {
             options.events().forEach(events -> events.onUnreachableJoiner(node, why));
         }
     }

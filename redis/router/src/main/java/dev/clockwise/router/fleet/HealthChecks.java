@@ -48,7 +48,9 @@ final class HealthChecks implements AutoCloseable {
             } else if (asked.add(node.id())) {
                 connection.send(connection
                         .protocol()
-                        .check(() -> tell(node, NodeHealth::checked), why -> tell(node, health -> health.failed(why))));
+                        .check(
+                                () -> report(node, NodeHealth::checked),
+                                why -> report(node, health -> health.failed(why))));
                 connection.keepFence();
             }
         }
@@ -65,8 +67,8 @@ final class HealthChecks implements AutoCloseable {
         });
     }
 
-    private void tell(Node node, Consumer<NodeHealth> result) {
+    private void report(Node node, Consumer<NodeHealth> result) {
         asked.remove(node.id());
-        state.tell(node, result);
+        state.report(node, result);
     }
 }

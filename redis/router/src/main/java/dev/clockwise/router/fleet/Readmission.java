@@ -4,7 +4,11 @@ import dev.clockwise.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What is to be done before a node that was down serves again. Thread-safe. */
+/**
+ * What is to be done before a node that was down serves again. Thread-safe.
+ *
+ * @hidden internal
+ */
 @FunctionalInterface
 public interface Readmission {
 

@@ -3,7 +3,11 @@ package dev.clockwise.router.fleet;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
-/** Waits for several stages. */
+/**
+ * Waits for several stages.
+ *
+ * @hidden internal
+ */
 public final class Stages {
     private Stages() {}
 

@@ -3,7 +3,11 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import java.util.concurrent.CompletableFuture;
 
-/** Hears of routing tables in one event loop, before commands go by them. */
+/**
+ * Hears of routing tables in one event loop, before commands go by them.
+ *
+ * @hidden internal
+ */
 public interface TableWatcher {
 
     /**

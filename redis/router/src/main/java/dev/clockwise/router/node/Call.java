@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A command at one node: bytes that leave, and what becomes of the answer. It ends once, by {@link #answered} or {@link
  * #failed}. Used in one event loop.
+ *
+ * @hidden internal
  */
 public abstract class Call {
 

@@ -14,7 +14,7 @@ final class ConnectionName {
     private final Dialer dialer;
 
     /** The version that the node was informed last. */
-    private long told = NONE;
+    private long reported = NONE;
 
     /** The version under which a cut handshake was last tried again. */
     private long retried = NONE;
@@ -25,36 +25,36 @@ final class ConnectionName {
     }
 
     /** The name with this version. The caller sends it. */
-    String tell(long version) {
+    String report(long version) {
         if (connection.role() == Role.ONLOOKER) {
             return dialer.options().name();
         }
-        told = version;
+        reported = version;
         return dialer.options().name() + ",version:" + version;
     }
 
     /** The version that the node was informed last. */
     long version() {
-        return told;
+        return reported;
     }
 
     /** Whether the name has a version, and that is lower. */
     boolean isBelow(long version) {
-        return told != NONE && told < version;
+        return reported != NONE && reported < version;
     }
 
     /** Whether a mover may have killed the handshake for its name. It says so once for each version of the router. */
     boolean mayBeSealedOut() {
         long before = retried;
         retried = connection.version();
-        return told != NONE && before < retried;
+        return reported != NONE && before < retried;
     }
 
     /** The call that reports a new version. If the node is busy, a shared connection tries again later. */
     Call change(long version) {
-        long before = told;
-        return connection.protocol().rename(tell(version), () -> {
-            told = Math.min(told, before);
+        long before = reported;
+        return connection.protocol().rename(report(version), () -> {
+            reported = Math.min(reported, before);
             if (!connection.isExclusive()) {
                 Future<?> unused = dialer.loop().schedule(connection::rename, 1, TimeUnit.SECONDS);
             }

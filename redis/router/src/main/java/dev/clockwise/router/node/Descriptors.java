@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
 /**
  * The file descriptors that clients may use: for their own sockets, and for connections that they borrow. What the
  * router itself needs is kept back, and is not counted. Thread-safe.
+ *
+ * @hidden internal
  */
 public final class Descriptors {
 

@@ -19,7 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Opens channels to nodes within one event loop. Used in that loop. */
+/**
+ * Opens channels to nodes within one event loop. Used in that loop.
+ *
+ * @hidden internal
+ */
 public final class Dialer {
 
     private static final int MOST_WARNINGS = 1000;

@@ -10,6 +10,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A router's connections to one server that may still deliver a write whose outcome is unknown. While there is one, no other
  * connection sends anything there, so their number is bounded. All event loops share it. Thread-safe.
+ *
+ * @hidden internal
  */
 public final class DoubtfulConnections {
     private static final Logger LOG = LoggerFactory.getLogger(DoubtfulConnections.class);

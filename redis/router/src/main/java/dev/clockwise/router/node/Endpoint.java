@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the node's id
  * @param address its address as the document has it
+ * @hidden internal
  */
 public record Endpoint(String id, @Nullable String address) {
 

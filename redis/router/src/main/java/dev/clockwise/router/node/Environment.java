@@ -11,6 +11,8 @@ import java.util.random.RandomGenerator;
 /**
  * The router's entry point to the outside: time, timers, randomness and connections. A test replaces it to run the router on a
  * virtual clock and network. Thread-safe.
+ *
+ * @hidden internal
  */
 public interface Environment {
 

@@ -5,6 +5,7 @@ package dev.clockwise.router.node;
  *
  * @param kind what is known of its effect
  * @param text what happened, for people, on one line: the node, its address, the cause, and what helps
+ * @hidden internal
  */
 public record Failure(Kind kind, String text) {
 

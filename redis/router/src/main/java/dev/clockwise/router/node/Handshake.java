@@ -30,7 +30,7 @@ final class Handshake implements HandshakeContext {
 
     @Override
     public String name() {
-        return name.tell(queue.oldestRoute());
+        return name.report(queue.oldestRoute());
     }
 
     @Override

@@ -2,7 +2,11 @@ package dev.clockwise.router.node;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A new channel as its {@link NodeProtocol} sees it: what it notifies the node, and what it hears back. */
+/**
+ * A new channel as its {@link NodeProtocol} sees it: what it notifies the node, and what it hears back.
+ *
+ * @hidden internal
+ */
 public interface HandshakeContext {
     /** The run id of a server that does not report it. */
     String UNKNOWN_RUN = "unknown";

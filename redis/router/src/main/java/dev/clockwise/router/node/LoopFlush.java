@@ -4,7 +4,11 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What of one event loop is to be flushed once that has read all that had arrived. Used in that loop. */
+/**
+ * What of one event loop is to be flushed once that has read all that had arrived. Used in that loop.
+ *
+ * @hidden internal
+ */
 public final class LoopFlush implements Runnable {
 
     private final EventLoop loop;

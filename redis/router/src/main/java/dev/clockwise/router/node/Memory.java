@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One bound over all bytes that clients make the router hold. Each holder has an {@link Account}. When one grows and the
  * sum is above the bound, others are evicted by their rank, but none within its fair share. Thread-safe.
+ *
+ * @hidden internal
  */
 public final class Memory {
     /** The memory of this process. All threads and clusters share it. */

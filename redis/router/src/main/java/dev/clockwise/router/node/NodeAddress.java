@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls whether it is spoken to by TLS: {@code rediss://}
  * @param user the user's name; null for none, or the default user
  * @param password the password; null for none. Never shown.
+ * @hidden internal
  */
 public record NodeAddress(
         String host,

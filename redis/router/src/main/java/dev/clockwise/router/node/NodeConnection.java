@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class keeps the state. A new channel passes the {@link Handshake}, then the {@link StaleWriteGuard}, and then carries the
  * {@link CallQueue}. Used in one event loop.
+ *
+ * @hidden internal
  */
 public final class NodeConnection {
 

@@ -7,6 +7,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * Counts what became of the calls of one event loop to one node. Only that loop counts, without a lock or an
  * allocation; any thread may read, and sees each number as it was a moment ago. Numbers only grow. About half a
  * kilobyte.
+ *
+ * @hidden internal
  */
 public final class NodeMeter {
 

@@ -2,7 +2,11 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
 
-/** Hears what happens to a connection. Called in the connection's event loop. */
+/**
+ * Hears what happens to a connection. Called in the connection's event loop.
+ *
+ * @hidden internal
+ */
 public interface NodeObserver {
 
     /** It is connected, and takes calls. */

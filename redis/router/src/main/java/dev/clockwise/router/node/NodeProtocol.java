@@ -6,7 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a connection must know of the protocol that its node speaks. Thread-safe. */
+/**
+ * What a connection must know of the protocol that its node speaks. Thread-safe.
+ *
+ * @hidden internal
+ */
 public interface NodeProtocol {
 
     /** Why a node that runs a script does not serve. */
@@ -46,7 +50,7 @@ public interface NodeProtocol {
     /** Whether a reply is an error. */
     boolean isError(ByteBuf reply);
 
-    /** Sends the first calls of a channel. They inform the handshake how it went. */
+    /** Sends the first calls of a channel. They report their results to the handshake. */
     void startHandshake(HandshakeContext handshake);
 
     /** Writes the fence again if it is lost, over a channel that was accepted. */

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * What is about to be written to a channel. Small pieces are gathered in one buffer, for a system call with many of them
  * costs more than copying; large ones are passed on as they are. All leave when the event loop has read what had
  * arrived: one write for many commands, of whichever clients. Used in the channel's event loop.
+ *
+ * @hidden internal
  */
 public final class Outgoing {
 

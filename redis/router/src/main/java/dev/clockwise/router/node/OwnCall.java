@@ -3,7 +3,11 @@ package dev.clockwise.router.node;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
-/** A call that the router makes for itself. It is sent at most once. Used in one event loop. */
+/**
+ * A call that the router makes for itself. It is sent at most once. Used in one event loop.
+ *
+ * @hidden internal
+ */
 public final class OwnCall extends Call {
     private final Consumer<ByteBuf> onReply;
     private final Consumer<Failure> onFailure;

@@ -4,7 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 
-/** Joins bytes that arrive a piece at a time. Stateless. */
+/**
+ * Joins bytes that arrive a piece at a time. Stateless.
+ *
+ * @hidden internal
+ */
 public final class Pieces {
 
     /** One read from a socket has so many bytes at most. */

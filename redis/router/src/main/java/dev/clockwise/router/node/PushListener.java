@@ -2,7 +2,11 @@ package dev.clockwise.router.node;
 
 import io.netty.buffer.ByteBuf;
 
-/** Hears what a node sends that is no reply. Used in the connection's event loop. */
+/**
+ * Hears what a node sends that is no reply. Used in the connection's event loop.
+ *
+ * @hidden internal
+ */
 public interface PushListener {
 
     /**

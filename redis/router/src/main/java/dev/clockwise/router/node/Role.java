@@ -1,6 +1,10 @@
 package dev.clockwise.router.node;
 
-/** Who speaks over a connection. That decides what a fence means to it. */
+/**
+ * Who speaks over a connection. That decides what a fence means to it.
+ *
+ * @hidden internal
+ */
 public enum Role {
     /** Behind a fence it reads the document, and goes on under the newer version. */
     ROUTER,

@@ -3,7 +3,11 @@ package dev.clockwise.router.node;
 import dev.clockwise.Node;
 import io.netty.buffer.ByteBuf;
 
-/** What a connection must know of the document that its user follows. Asked in the connection's event loop. */
+/**
+ * What a connection must know of the document that its user follows. Asked in the connection's event loop.
+ *
+ * @hidden internal
+ */
 @FunctionalInterface
 public interface Versions {
 

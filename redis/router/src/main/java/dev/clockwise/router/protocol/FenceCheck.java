@@ -22,7 +22,7 @@ final class FenceCheck {
         this.fence = Fence.versionOf(found);
     }
 
-    /** Reads the fence, and informs the handshake what follows from it. The name must have been sent before. */
+    /** Reads the fence, and reports the result to the handshake. The name must have been sent before. */
     static void obey(HandshakeContext handshake) {
         CompletableFuture<?> unused = read(handshake).whenComplete((check, problem) -> {
             if (problem != null) {

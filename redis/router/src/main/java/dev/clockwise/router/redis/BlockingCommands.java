@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Commands such as BLPOP. Each waits at its node on a borrowed connection. Used in one event loop.
  *
- * <p>When its key moves, the old node is informed to unblock it. The command's own reply then decides: an element goes to
+ * <p>When its key moves, the old node is asked to unblock it. The command's own reply then decides: an element goes to
  * the client, and UNBLOCKED sends the command to the new owner. Closing the connection instead could lose an element.
  * Each version of a move unblocks all commands in this way, because a blocked connection cannot take its new name.
  */
@@ -215,7 +215,7 @@ final class BlockingCommands {
         /** Of the table that it was sent by. */
         private final long version;
 
-        /** Whether the node is informed to unblock it. */
+        /** Whether the node is asked to unblock it. */
         private boolean recalled;
 
         /** Is done when no UNBLOCK for it is on its way. */

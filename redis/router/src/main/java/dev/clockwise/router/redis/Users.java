@@ -13,8 +13,8 @@ public interface Users {
         }
 
         @Override
-        public void check(String user, byte[] password, String address, Consumer<Verdict> told) {
-            told.accept(Verdict.WRONG);
+        public void check(String user, byte[] password, String address, Consumer<Verdict> callback) {
+            callback.accept(Verdict.WRONG);
         }
     };
 
@@ -36,7 +36,7 @@ public interface Users {
      *
      * @param password as it came
      * @param address from where, as text, with the port
-     * @param told is called once, in any thread, before this returns or after
+     * @param callback is called once, in any thread, before this returns or after
      */
-    void check(String user, byte[] password, String address, Consumer<Verdict> told);
+    void check(String user, byte[] password, String address, Consumer<Verdict> callback);
 }

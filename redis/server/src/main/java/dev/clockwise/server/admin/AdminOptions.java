@@ -56,10 +56,10 @@ public record AdminOptions(
      *
      * @throws IOException if the files of TLS cannot be read, or are no pair
      */
-    public static AdminOptions of(AdminSettings told) throws IOException {
-        Pem tls = told.tls();
+    public static AdminOptions of(AdminSettings settings) throws IOException {
+        Pem tls = settings.tls();
         return new AdminOptions(
-                told.address(), told.token(), tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()));
+                settings.address(), settings.token(), tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()));
     }
 
     /** At a port of the loopback address, for everyone on this machine. */

@@ -93,7 +93,7 @@ final class Scrape {
                 (of, out) -> out.put(of.table().topology().epoch()));
         gauge(
                 "clockwise_topology_refused",
-                "1 while what the topology's source has is refused and an earlier topology holds, else 0.",
+                "1 while what the topology's source has is refused and an earlier topology is active, else 0.",
                 (of, out) -> out.put(flag(of.cluster().fleet().refusal() != null)));
         gauge("clockwise_topology_info", "Always 1; the placement and both fingerprints.", (of, out) -> {
             Topology topology = of.table().topology();

@@ -111,22 +111,22 @@ public final class PasswordUsers implements Users {
     }
 
     @Override
-    public void check(String user, byte[] password, String address, Consumer<Verdict> told) {
+    public void check(String user, byte[] password, String address, Consumer<Verdict> callback) {
         CompletableFuture<Verdict> decided = enter(user, password, fast(user, password), address);
         Verdict atOnce = decided.getNow(null);
         if (atOnce != null) { // a future would hide what the caller throws
-            tell(atOnce, address, told);
+            report(atOnce, address, callback);
         } else {
-            var unused = decided.thenAccept(verdict -> tell(verdict, address, told));
+            var unused = decided.thenAccept(verdict -> report(verdict, address, callback));
         }
     }
 
-    private void tell(Verdict verdict, String address, Consumer<Verdict> told) {
+    private void report(Verdict verdict, String address, Consumer<Verdict> callback) {
         if (verdict == Verdict.WRONG) {
             LOG.warn("a wrong password, or a user that is not known, from {}", address);
             refusals.add(Refusal.PASSWORD);
         }
-        told.accept(verdict);
+        callback.accept(verdict);
     }
 
     private synchronized CompletableFuture<Verdict> enter(String user, byte[] password, String fast, String address) {

@@ -35,7 +35,7 @@ public final class PageFiles {
                 .toList();
     }
 
-    /** The lesson's HTML. It reports the scripts whether they must ask for a token, and whether there is a {@link LessonRedis}. */
+    /** The lesson's HTML. It passes to the scripts whether they must ask for a token, and whether there is a {@link LessonRedis}. */
     public static String index(boolean token, boolean redis) {
         return read("index.html")
                 .replace("{{token}}", Boolean.toString(token))

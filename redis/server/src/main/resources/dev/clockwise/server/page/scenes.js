@@ -11,7 +11,7 @@ export const NODES = looks(ALL), STILL = new Sweep(0);
 const named = id => badge(NODES.get(id));
 const without = id => ALL.filter(each => each !== id);
 const command = (verb, nodes, points, more = '') =>
-  `./clockwise ${verb} --nodes ${nodes} --placement lesson --points ${points} ${more}`.trim();
+  `clockwise ${verb} --nodes ${nodes} --placement lesson --points ${points} ${more}`.trim();
 
 let swarm, firstWalk;
 
@@ -72,7 +72,7 @@ export async function arrival(ask) {
           caption: html`Consistent hashing: ${named('E')} takes just one arc.`,
         },
         tip: key && `${key.name} · mod: ${fate(modulo, key)} · ring: ${fate(frame.keys, key)}`,
-        commands: [command('plan', without('E'), 1, '--add E --keys <(examples/make-keys 1000)')],
+        commands: [command('plan', without('E'), 1, '--add E --keys <(seq -f user:%g 0 999)')],
       };
     },
   };
@@ -225,10 +225,10 @@ export async function points(ask) {
       const part = during(t, start, end), done = eased(part, to.stopped ? .25 : 0, 1);
       const { points, stopped } = shown = done > .5 || to.stopped ? to : { points: from.points };
       if (wanted === to && shown === to) wanted = undefined;
-      const balance = nodes => command('balance', nodes, points, '--keys <(examples/make-keys)');
+      const balance = nodes => command('balance', nodes, points, '--keys <(seq -f user:%g 0 99999)');
       return {
         title: html`More points, <br>fairer shares.`,
-        text: 'Put each node on the ring at many points, not one. Then it has many neighbours. When it stops, they all help.',
+        text: 'Put each node on the ring at many points (virtual nodes), not one. Then it has many neighbours. When it stops, they all help.',
         panel: html`
           ${slider('Points for each node', [1, 3, 10, 30, 100, 300, 1000], (wanted ?? shown).points, points => want({ points }))}
           ${rows(shareRows(frame, done, { begun: !!stopped, chosen: stopped, lines: true }), { full: .56, choose, verb: 'Stop' })}

@@ -1,4 +1,4 @@
-// The only way to the server. Every fact on the page comes through ask(); docs/admin.md describes the answers.
+// The only way to the server. Every fact on the page comes through ask().
 import { quoted } from './parts.js';
 
 const AGAIN = 2000, PATIENCE = 10000, TOKEN = `clockwise token ${location.pathname}`;

@@ -76,7 +76,7 @@ public final class CommandSpec {
         return kind;
     }
 
-    /** What a request of it does to its keys: a SET that depends on the key's value, or reports it, modifies it. */
+    /** What a request of it does to its keys: a SET that depends on the key's value, or returns it, modifies it. */
     public CommandKind kind(Request request) {
         if (kind != CommandKind.OVERWRITE || !name().equals("set")) {
             return kind;

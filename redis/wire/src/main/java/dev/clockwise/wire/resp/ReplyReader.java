@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * constant. After a breach of the protocol the reader only repeats it. Not thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP 2 and 3</a>
+ * @hidden internal
  */
 public final class ReplyReader {
 

@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBuf;
 /**
  * A request as it came: a frame of bytes, and where its arguments lie in it. The first argument is the command's name.
  * Whoever has it releases it. Not thread-safe.
+ *
+ * @hidden internal
  */
 public final class Request {
 

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * of the protocol have the words of Redis, which it says behind {@code ERR Protocol error: }; after one the reader only
  * repeats it. Stricter than Redis, it requires a line feed behind each carriage return, both behind an argument, and
  * inline commands without zero bytes. Not thread-safe.
+ *
+ * @hidden internal
  */
 public final class RequestReader {
 

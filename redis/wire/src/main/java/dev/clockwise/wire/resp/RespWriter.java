@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * Writes values to a buffer in the version of RESP that its reader speaks; what RESP 2 does not know is written as
  * Redis does: a map as an array of keys and values, a push message as an array. Not thread-safe.
+ *
+ * @hidden internal
  */
 public final class RespWriter {
 

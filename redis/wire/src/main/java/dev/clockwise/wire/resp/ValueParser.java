@@ -14,6 +14,8 @@ import java.util.List;
 /**
  * Reads the values of a frame that {@link ReplyReader} found, which has seen to it that they are whole and within
  * limits. Attributes are passed over. O(bytes), at any depth of nesting. Stateless.
+ *
+ * @hidden internal
  */
 public final class ValueParser {
 

@@ -2,6 +2,7 @@ package dev.clockwise.wire.command;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,39 +15,29 @@ class CommandsMarkdownTest {
     private static final String HEAD = """
             # Commands
 
-            What the router does with each command of Redis 7. To a client it looks like a single server with one database.
-            This page is made from the router's own table of commands by a test, which fails when they differ.
+            How the router serves each command of Redis 7. To a client it looks like one server with one database. A test generates this page.
 
-            A command that this page does not have is learned from the nodes when the router connects to them, such as those
-            of modules. If the nodes say where its keys are, it is sent to the node of these; else, and where nodes say
-            differently, it is refused by name.
+            The router learns other commands, such as those of modules, from the nodes. It routes them if all nodes agree on the
+            positions of their keys, and refuses them otherwise.
 
             ## How commands are served
 
-            * **Keys.** A command goes to the node of its keys. If it has several, these must be at one node: give them the
-              same hash tag, as in `{user:42}:name` and `{user:42}:mail`. Otherwise the error says which keys are where.
-              Tags count where the placement has one, as in `placement: { type: slots, tag: "{}" }`: write it before the
-              first key, for a tag that comes later moves keys.
-            * **In parts.** `MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH` are cut by their keys, and sent to several
-              nodes at once. Each part is atomic, the whole is not. Values come in the order of the keys; where a node cannot
-              answer, `MGET` has an error in the place of each of its keys.
-            * **Transactions** are at one node, that of the first key after `MULTI`, or of `WATCH` before it. A command in it
-              with keys of another node is refused.
-            * **Blocking commands** have a connection of their own until they end.
-            * **Channels** have nodes as keys have. Patterns are listened to at every node. A client whose node is lost is
-              closed, for it may have missed messages: it connects and subscribes anew. So is one that does not read its
-              messages, when 32 MiB of them wait, or 8 MiB for a minute. The reply to a client's own PUBLISH and a message
-              to it may come in either order.
-            * **Scripts and functions** are loaded to every node, and run at that of the keys that a call declares.
-            * **Every node.** Where a command is about all keys, all nodes are asked, and the reply is what they say together.
-              While a node is down such a command fails, under each policy: what the others say is not all. What changes
-              something is done at those that can be reached, and the error says so. `INFO` alone leaves out who is down,
-              and counts them in `clockwise_nodes_down`.
+            * **Keys.** All keys of a command must be on one node. Give them one hash tag, as in `{user:42}:name` and `{user:42}:mail`.
+              Tags count only if the placement has one: `placement: { type: slots, tag: "{}" }`. Adding it later moves keys.
+            * **In parts.** `MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH` are split by node. Each part is atomic, but the whole
+              is not. `MGET` keeps the order of its keys, and has an error in place of each key whose node fails.
+            * **Transactions** run on the node of their first key, or of `WATCH`. A command with keys of another node is refused.
+            * **Blocking commands** have their own connection until they end.
+            * **Channels** are placed like keys, and patterns are subscribed on every node. A subscriber is closed when its node is lost,
+              because it may have missed messages. It is also closed when 32 MiB of messages wait, or 8 MiB for a minute.
+              The reply to a client's own `PUBLISH` and the message may arrive in either order.
+            * **Scripts and functions** are loaded on every node, and run on the node of their declared keys.
+            * **Every node.** A command about all keys fails while a node is down. If it writes, it has run on the reachable nodes, and
+              the error says so. Only `INFO` leaves such nodes out, and counts them in `clockwise_nodes_down`.
 
             ## What errors mean
 
-            An error of a node is passed on as it is. Those of the router begin with one of these words, name the node and
-            its address, and say what became of the command.
+            A node's error is passed on unchanged. The router's own errors name the node, and begin with one of these words.
 
             | word | what happened | send it again? |
             | --- | --- | --- |
@@ -63,7 +54,7 @@ class CommandsMarkdownTest {
 
             ## Served
 
-            | command | what it does | where it goes | reply | note |
+            | commands | effect | where it goes | reply | note |
             | --- | --- | --- | --- | --- |
             """;
 
@@ -86,6 +77,7 @@ class CommandsMarkdownTest {
         CommandTable table = CommandTable.redis7();
         StringBuilder page = new StringBuilder(HEAD);
         Map<String, List<String>> refused = new TreeMap<>();
+        Map<List<String>, List<String>> served = new LinkedHashMap<>();
         for (CommandSpec spec : table.specs()) {
             if (table.isContainer(spec)) {
                 continue;
@@ -96,9 +88,14 @@ class CommandsMarkdownTest {
             } else {
                 String gather =
                         spec.gather() == Gather.NONE ? "" : spec.gather().words();
-                row(page, name(spec), kind(spec), spec.treatment().words(), gather, spec.note());
+                served.computeIfAbsent(
+                                List.of(kind(spec), spec.treatment().words(), gather, spec.note()),
+                                way -> new ArrayList<>())
+                        .add(name(spec));
             }
         }
+        served.forEach(
+                (way, names) -> row(page, String.join(", ", names), way.get(0), way.get(1), way.get(2), way.get(3)));
         page.append(REFUSED);
         refused.forEach((reason, names) -> row(page, String.join(", ", names), reason));
         return page.toString();

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * Finds who takes the keys of each lost node, in one pass over the arcs or slots. The heir is the second node of a key's
  * preference list. Zones are ignored, because they order copies but decide no owner.
  */
-final class Heirs {
+final class Successors {
 
     /** What of a lost node falls to one heir. */
     private static final class Part {
@@ -42,7 +42,7 @@ final class Heirs {
     private final Function<Node, Share> size;
     private final List<Balance.NodeShare> fullestFirst;
 
-    Heirs(Placement placement, Function<Node, Share> size) {
+    Successors(Placement placement, Function<Node, Share> size) {
         this.spans = (Arcs) (placement.ownership() instanceof Slots ? placement : withoutZones(placement)).ownership();
         this.size = size;
         for (Balance.NodeShare each : Balance.of(placement).nodes()) {
@@ -67,7 +67,7 @@ final class Heirs {
 
     /** What the loss of each active node moves. There must be at least two. */
     static List<Leave> of(Placement placement) {
-        Heirs heirs = new Heirs(placement, node -> Share.of(node.scaledWeight(), 1));
+        Successors heirs = new Successors(placement, node -> Share.of(node.scaledWeight(), 1));
         return IntStream.range(0, heirs.nodes.size()).mapToObj(heirs::leave).toList();
     }
 
