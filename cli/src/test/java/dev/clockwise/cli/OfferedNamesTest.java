@@ -85,7 +85,7 @@ class OfferedNamesTest {
                     "topology show",
                     "topology history",
                     "topology routers",
-                    "topology diff 1",
+                    "topology diff 1 4",
                     "topology rollback 1 --force")) {
                 addJson(verb + " -t " + file);
             }
@@ -137,7 +137,9 @@ class OfferedNamesTest {
                 Admin admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"));
                 TestClient client = new TestClient(listener.address().getPort())) {
             client.ask("SET k v");
-            matches(" (/[a-z/]*)", get(admin, "/none")).forEach(route -> names.add("route " + route));
+            matches(" (/[a-z/]*)", get(admin, "/none"))
+                    .filter(route -> !route.startsWith("/page/")) // private to the page
+                    .forEach(route -> names.add("route " + route));
             matches("(?m)^# TYPE (clockwise_\\w+)", get(admin, "/metrics"))
                     .forEach(metric -> names.add("metric " + metric));
             for (String route : List.of("/health", "/ready", "/livez", "/readyz", "/topology", "/explain?key=k")) {
