@@ -6,6 +6,7 @@ package dev.clockwise.wire;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ProtocolException extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -13,6 +13,7 @@ import dev.clockwise.topology.document.TopologyDocument;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class CutFiles {
 
     /** A full disk cuts a file at the end of a block. So does a killed writer that has a buffer. */

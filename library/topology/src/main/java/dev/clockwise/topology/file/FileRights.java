@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class FileRights {
 
     private FileRights() {}

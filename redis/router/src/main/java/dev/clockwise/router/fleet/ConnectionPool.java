@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ConnectionPool {
     /** A connection that was idle for so long is closed at the next sweep. Sweeps are as far apart. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);

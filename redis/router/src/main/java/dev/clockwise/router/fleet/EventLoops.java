@@ -48,6 +48,7 @@ import java.util.random.RandomGenerator;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class EventLoops implements Environment, AutoCloseable {
     /** Names are resolved anew at a connect when what is known of them is older, in seconds. */
     private static final int NAMES_SECONDS = 1;

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class FleetLog implements FleetEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class FleetLoop {
     private static final long PREPARE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 @FunctionalInterface
 public interface Readmission {
 

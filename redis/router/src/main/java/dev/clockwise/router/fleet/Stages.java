@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Stages {
     private Stages() {}
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public abstract class Call {
 
     private final ByteBuf frame;

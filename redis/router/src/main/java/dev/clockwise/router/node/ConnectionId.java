@@ -8,4 +8,5 @@ package dev.clockwise.router.node;
  * @param runId that of the server, or {@link HandshakeContext#UNKNOWN_RUN}
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record ConnectionId(long id, String address, String runId) {}

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Descriptors {
 
     static final String NONE_LEFT = "the router has no file descriptor left for clients: try again, or raise ulimit -n";

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Dialer {
 
     private static final int MOST_WARNINGS = 1000;

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class DoubtfulConnections {
     private static final Logger LOG = LoggerFactory.getLogger(DoubtfulConnections.class);
 

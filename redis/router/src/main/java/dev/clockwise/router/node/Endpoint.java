@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param address its address as the document has it
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record Endpoint(String id, @Nullable String address) {
 
     /** The endpoint of a node. */

@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface Environment {
 
     /** The event loops. They run all work and all timers, and their {@link EventLoop#ticker() ticker} is the clock. */

@@ -7,6 +7,7 @@ package dev.clockwise.router.node;
  * @param text what happened, for people, on one line: the node, its address, the cause, and what helps
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record Failure(Kind kind, String text) {
 
     /** What is known of a call without an answer. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface HandshakeContext {
     /** The run id of a server that does not report it. */
     String UNKNOWN_RUN = "unknown";

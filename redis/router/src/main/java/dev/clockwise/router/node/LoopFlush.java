@@ -9,6 +9,7 @@ import java.util.List;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class LoopFlush implements Runnable {
 
     private final EventLoop loop;

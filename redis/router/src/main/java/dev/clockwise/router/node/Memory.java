@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Memory {
     /** The memory of this process. All threads and clusters share it. */
     public static final Memory PROCESS = new Memory(Runtime.getRuntime().maxMemory());

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param password the password; null for none. Never shown.
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record NodeAddress(
         String host,
         int port,

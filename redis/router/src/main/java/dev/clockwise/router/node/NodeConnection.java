@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class NodeConnection {
 
     /** So many bytes may wait for the connection before no more calls should. */

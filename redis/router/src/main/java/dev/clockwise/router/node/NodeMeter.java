@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class NodeMeter {
 
     /** What became of a call. */

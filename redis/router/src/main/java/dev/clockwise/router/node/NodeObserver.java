@@ -7,6 +7,7 @@ import dev.clockwise.Node;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface NodeObserver {
 
     /** It is connected, and takes calls. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface NodeProtocol {
 
     /** Why a node that runs a script does not serve. */

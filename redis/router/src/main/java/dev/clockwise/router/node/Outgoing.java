@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Outgoing {
 
     /** Pieces of up to so many bytes are copied. */

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class OwnCall extends Call {
     private final Consumer<ByteBuf> onReply;
     private final Consumer<Failure> onFailure;

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Pieces {
 
     /** One read from a socket has so many bytes at most. */

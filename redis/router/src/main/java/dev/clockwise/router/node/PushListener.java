@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface PushListener {
 
     /**

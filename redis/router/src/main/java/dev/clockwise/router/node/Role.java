@@ -5,6 +5,7 @@ package dev.clockwise.router.node;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public enum Role {
     /** Behind a fence it reads the document, and goes on under the newer version. */
     ROUTER,

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP 2 and 3</a>
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ReplyReader {
 
     /*

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Request {
 
     private final ByteBuf frame;

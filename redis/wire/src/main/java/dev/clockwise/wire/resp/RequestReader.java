@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class RequestReader {
 
     private static final int NONE = -1;

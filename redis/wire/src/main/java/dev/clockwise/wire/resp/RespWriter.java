@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class RespWriter {
 
     /** The version that every client begins with. */

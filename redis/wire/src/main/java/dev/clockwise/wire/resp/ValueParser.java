@@ -17,6 +17,7 @@ import java.util.List;
  *
  * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ValueParser {
 
     /** What an own frame is read again with: it was held to limits before. */
