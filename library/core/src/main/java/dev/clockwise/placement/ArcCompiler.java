@@ -95,7 +95,7 @@ final class ArcCompiler {
         }
     }
 
-    /** Returns the next cell to a point. The points after it, up to {@code end}, have lost against it. */
+    /** Gives the next cell to a point. The points after it, up to {@code end}, have lost against it. */
     private void addCell(int winner, int end) {
         for (int point = winner + 1; point < end; point++) {
             losers.add(new Loser(cells, point));

@@ -66,7 +66,7 @@ final class DraftRing {
         return Objects.requireNonNull(byStart.get(arc.end)).owner;
     }
 
-    /** Returns {@code length} positions of an arc to another node. The last {@code kept} positions lie behind them. */
+    /** Gives {@code length} positions of an arc to another node. The last {@code kept} positions lie behind them. */
     void hand(OwnedArc arc, BigInteger length, BigInteger kept, String target) {
         remove(arc);
         BigInteger end = arc.end.subtract(kept);

@@ -149,7 +149,7 @@ final class ProgramClient {
         return new CommandException("CLOSED the connection was closed: nothing was sent");
     }
 
-    /** Returns the session as many requests as it wants. */
+    /** Gives the session as many requests as it wants. */
     private void give() {
         if (giving) {
             return;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,7 +124,10 @@ class LoginTest {
                 }
             }
             for (String user : List.of("default", "ada")) {
-                try (TestClient talk = site.talk()) {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port());
+                        TestClient talk = new TestClient(socket)) {
+                    // A first login waits behind twenty slow hashes, which take long on a busy machine.
+                    socket.setSoTimeout(300_000);
                     assertThat(talk.ask("AUTH " + user + " right")).isEqualTo("+OK\r\n");
                 }
             }

@@ -183,7 +183,7 @@ public final class Subscriptions {
         };
     }
 
-    /** Returns the client a message, which this owns. */
+    /** Gives the client a message, which this owns. */
     void deliver(ByteBuf message) {
         if (session.isEnding()) {
             message.release();

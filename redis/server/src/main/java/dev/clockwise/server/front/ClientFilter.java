@@ -48,7 +48,7 @@ public final class ClientFilter extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Returns the client a place until it closes, or reports why it gets none. */
+    /** Gives the client a place until it closes, or reports why it gets none. */
     private @Nullable Refusal admit(Channel client) {
         if (!isAllowed(client)) {
             return Refusal.NETWORK;

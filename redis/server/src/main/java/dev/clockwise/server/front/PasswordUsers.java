@@ -174,7 +174,7 @@ public final class PasswordUsers implements Users {
         }
     }
 
-    /** Returns the executor the first login of a line that still needs a slow hash. */
+    /** Gives the executor the first login of a line that still needs a slow hash. */
     private void advance(String network, Queue<Attempt> line) {
         while (!line.isEmpty()) {
             Attempt first = line.element();
