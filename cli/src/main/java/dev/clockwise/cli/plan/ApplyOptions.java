@@ -19,7 +19,7 @@ final class ApplyOptions {
             names = "--apply",
             description =
                     "Write the new topology to the file or store of -t, or to BEFORE. It fails if someone else has changed"
-                            + " it meanwhile. Keys stay on their old nodes; clockwise move takes them along.")
+                            + " it meanwhile. Keys stay on their old nodes. To move them too, use `clockwise move`.")
     private boolean apply;
 
     @Option(

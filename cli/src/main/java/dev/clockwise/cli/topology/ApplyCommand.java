@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
         name = "apply",
         description = {
             "Publishes a document as the next version, or as the first of an empty store.",
-            "The document must have the next version, so that it undoes no change that you have not seen. Both show --save and plan --save write it so. For any other document use --over. Keys stay on their old nodes; clockwise move takes them along."
+            "The document must have the next version, so that it undoes no change that you have not seen. Both show --save and plan --save write it so. For any other document use --over. Keys stay on their old nodes. To move them too, use `clockwise move`."
         },
         footer = {
             "  clockwise topology apply -t zk://zk-1/cache next.yaml",
