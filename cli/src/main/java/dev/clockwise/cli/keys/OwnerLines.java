@@ -16,11 +16,8 @@ public final class OwnerLines {
 
     public static final String KIND = "owners file";
 
-    /** A column title of words, one of which is among the given ones. */
-    private static final String TITLE = "\"?([a-z]+[ _-])*(%s)s?([ _-][a-z]+)*\"?";
-
-    private static final Pattern HEADER = Pattern.compile("(?i)" + TITLE.formatted("key|name|keyname|id") + "\t *"
-            + TITLE.formatted("owner|node|server|host|hostname|shard|backend|address|instance"));
+    private static final Pattern HEADER = Pattern.compile("(?i)" + title("key|name|keyname|id") + "\t *"
+            + title("owner|node|server|host|hostname|shard|backend|address|instance"));
 
     private final KeySource source;
     private final Predicate<String> isId;
@@ -34,6 +31,11 @@ public final class OwnerLines {
         this.source = source;
         this.isId = isId;
         this.sink = sink;
+    }
+
+    /** A column title of words, one of which is among the given ones. */
+    private static String title(String words) {
+        return "\"?([a-z]+[ _-])*(" + words + ")s?([ _-][a-z]+)*\"?";
     }
 
     /**
