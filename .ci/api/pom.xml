@@ -78,6 +78,11 @@
               <include>dev.clockwise.router.fleet.NodeStatus</include>
               <include>dev.clockwise.router.fleet.RoutingTable</include>
             </includes>
+            <excludes>
+              <!-- Programs read a fleet through Router.fleet(). Starting one takes internal types. -->
+              <exclude>dev.clockwise.router.fleet.Fleet#start(dev.clockwise.topology.TopologySource,dev.clockwise.router.node.Environment,dev.clockwise.router.node.NodeProtocol,dev.clockwise.router.fleet.FleetOptions)</exclude>
+              <exclude>dev.clockwise.router.fleet.Fleet#start(dev.clockwise.topology.TopologySource,dev.clockwise.router.node.Environment,dev.clockwise.router.node.NodeProtocol,dev.clockwise.router.fleet.FleetOptions,dev.clockwise.router.fleet.Readmission)</exclude>
+            </excludes>
             <skipPomModules>false</skipPomModules>
             <includeExclusively>true</includeExclusively>
             <ignoreMissingClasses>true</ignoreMissingClasses>

@@ -7,7 +7,7 @@ import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
-import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;

@@ -4,15 +4,19 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileStore;
+import dev.clockwise.topology.store.Scheduler;
 import dev.clockwise.topology.store.Store;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +27,12 @@ import org.slf4j.LoggerFactory;
 final class LocalCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
+
+    /** Longer than a usual hold. */
+    private static final Duration AFTER_HOLD = Duration.ofMillis(250);
+
+    /** The write that was put off; null if none was. */
+    private final AtomicReference<@Nullable Runnable> due = new AtomicReference<>();
 
     private final Path folder;
     private final Path file;
@@ -52,6 +62,27 @@ final class LocalCopy {
         } catch (DocumentException e) {
             LOG.warn("the local copy is damaged: {}", e.getMessage());
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Call it before {@code next} is served, so that a restart never goes back behind what was served. But clients do not wait
+     * for the disk during a hold. There the fences stop a router that has gone back.
+     */
+    void follow(Revision before, Revision next, byte[] document, Scheduler scheduler) {
+        due.set(() -> keep(next.version(), document));
+        if (next.state() == Revision.State.HOLDING || before.state() == Revision.State.HOLDING) {
+            scheduler.after(AFTER_HOLD, this::flush);
+        } else {
+            flush();
+        }
+    }
+
+    /** Does the write that was put off. */
+    void flush() {
+        Runnable write = due.getAndSet(null);
+        if (write != null) {
+            write.run();
         }
     }
 

@@ -1,28 +1,19 @@
 package dev.clockwise.topology;
 
-import dev.clockwise.Node;
-import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.file.CutFiles;
-import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.store.Scheduler;
 import dev.clockwise.topology.store.SchedulerThread;
 import dev.clockwise.topology.store.Store;
-import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,57 +23,30 @@ import org.slf4j.LoggerFactory;
 /**
  * The topology in any {@link Store}. It reads when the store reports a change, and tries again while that fails.
  *
- * <p>Thread-safe. Listeners are informed, and stages complete, on threads of the scheduler. Neither may wait there for
+ * <p>Thread-safe. Listeners are notified, and stages complete, on threads of the scheduler. Neither may wait there for
  * a stage of this source.
  */
 public final class StoreSource implements TopologySource {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreSource.class);
-    private static final Duration RETRY = Duration.ofMillis(500);
-
-    /** Longer than a usual hold. */
-    private static final Duration AFTER_HOLD = Duration.ofMillis(250);
 
     private final Store store;
     private final History history;
-    private final @Nullable LocalCopy copy;
-    private final Consumer<Revision> check;
     private final TopologyFeed feed;
     private final SchedulerThread ownThread = new SchedulerThread("clockwise-topology");
     private final Scheduler scheduler;
-
+    private final Follower follower;
+    private final Publisher publisher;
     private final Set<CompletableFuture<Revision>> waiting = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean readIsDue = new AtomicBoolean();
-    private final AtomicBoolean retryIsDue = new AtomicBoolean();
-    private volatile boolean closed;
-
-    /** Why the store's watch does not work; null while it does. */
-    private volatile @Nullable StoreException blind;
-
-    /** Held from a read until its result is adopted. Else a slow read would look like a store that ran back. */
-    private final Object turn = new Object();
-
-    /** The last good document that was read, so that it is parsed only once. */
-    private @Nullable Found last;
-
-    private final KnownDocuments known = new KnownDocuments();
-
     private @Nullable CompletionStage<Revision> nextRead;
 
-    /** Writes the local copy that was put off; null if none was. */
-    private final AtomicReference<@Nullable Runnable> dueCopy = new AtomicReference<>();
-
-    private record Found(Store.Content content, Revision revision) {}
-
-    private StoreSource(Builder builder, @Nullable LocalCopy copy, Revision first, @Nullable Found found) {
+    private StoreSource(Builder builder, @Nullable LocalCopy copy, Revision first, Follower.@Nullable Found found) {
         this.store = builder.store;
         this.history = new History(store);
-        this.copy = copy;
-        this.check = builder.check;
         this.scheduler = builder.scheduler == null ? ownThread : builder.scheduler;
         this.feed = new TopologyFeed(store.name(), first);
-        this.last = found;
-        store.hurry(first.state() != Revision.State.PLAIN);
+        this.follower = new Follower(store, feed, scheduler, copy, builder.check, found);
+        this.publisher = new Publisher(store.name(), history, follower, builder.check);
     }
 
     /** Describes a source of that store. The source closes the store, also if it cannot be opened. */
@@ -129,7 +93,7 @@ public final class StoreSource implements TopologySource {
                 LocalCopy copy = copies == null ? null : new LocalCopy(copies, store.name());
                 Optional<Revision> kept = copy == null ? Optional.empty() : copy.read();
                 StoreSource source = copy != null && kept.isPresent() ? fromCopy(copy, kept.get()) : fromStore(copy);
-                store.watch(source.new News());
+                store.watch(source.follower);
                 return source;
             } catch (RuntimeException e) {
                 store.close();
@@ -139,12 +103,12 @@ public final class StoreSource implements TopologySource {
 
         private StoreSource fromStore(@Nullable LocalCopy copy) {
             Store.Content content =
-                    store.read().orElseThrow(() -> missing(store, "publish one with clockwise topology apply"));
-            Revision first = parse(store, content, 0, check);
+                    store.read().orElseThrow(() -> store.missing("publish one with clockwise topology apply"));
+            Revision first = Follower.checked(store, store.parse(content, 0), check);
             if (copy != null) {
                 copy.keep(first.version(), content.bytes());
             }
-            return new StoreSource(this, copy, first, new Found(content, first));
+            return new StoreSource(this, copy, first, new Follower.Found(content, first));
         }
 
         private StoreSource fromCopy(LocalCopy copy, Revision kept) {
@@ -167,30 +131,7 @@ public final class StoreSource implements TopologySource {
      * @throws DocumentException if the store is unreachable, or its content is corrupt and must stay
      */
     public static Revision create(Store store, Revision first, String command, boolean overCorrupt) {
-        requireActiveNode(first.topology());
-        History history = new History(store);
-        while (true) {
-            Store.Content content = store.read().orElse(null);
-            Revision found = null;
-            try {
-                found = content == null || content.bytes().length == 0
-                        ? null
-                        : parse(store, content, 0, revision -> {});
-            } catch (DocumentException e) {
-                if (!overCorrupt) {
-                    throw e;
-                }
-            }
-            if (found != null) {
-                throw new VersionConflictException(
-                        store.name(), 0, found, history.between(found.version(), found.version(), found));
-            }
-            Revision next = first.withVersion(
-                    store.versions().stream().map(old -> old + 1).reduce(first.version(), Math::max));
-            if (history.publish(content, null, next, new KnownDocuments().write(next, content), command)) {
-                return next;
-            }
-        }
+        return Publisher.create(store, first, command, overCorrupt);
     }
 
     /** The history of a store whose document is corrupt or gone, oldest first. */
@@ -198,169 +139,9 @@ public final class StoreSource implements TopologySource {
         return new History(store).all();
     }
 
-    private static DocumentException missing(Store store, String remedy) {
-        return store instanceof FileStore
-                ? new StoreException(store.name(), "cannot be read: no such file: check the path")
-                : new DocumentException(store.name(), "holds no topology: " + remedy);
-    }
-
-    private static Revision parse(Store store, Store.Content content, int nodesInUse, Consumer<Revision> check) {
-        Revision found = store instanceof FileStore
-                ? CutFiles.parse(content.bytes(), store.name(), nodesInUse)
-                : TopologyDocument.parseRevision(content.bytes(), store.name());
-        return checked(store, found, check);
-    }
-
-    private static Revision checked(Store store, Revision found, Consumer<Revision> check) {
-        try {
-            check.accept(found);
-        } catch (IllegalArgumentException e) {
-            throw new DocumentException(
-                    store.name(), "version " + found.version() + " was refused: " + e.getMessage(), e);
-        }
-        return found;
-    }
-
-    private final class News implements Store.Watcher {
-        private final AtomicReference<Store.@Nullable Content> news = new AtomicReference<>();
-
-        @Override
-        public void onChange() {
-            blind = null;
-            refreshAfter(Duration.ZERO, readIsDue);
-        }
-
-        @Override
-        public void onWritten(Store.Content written) {
-            blind = null;
-            if (news.getAndSet(written) == null) {
-                scheduler.after(Duration.ZERO, () -> {
-                    if (!takeNews(Objects.requireNonNull(news.getAndSet(null)))) {
-                        refreshAfter(Duration.ZERO, readIsDue);
-                    }
-                    feed.tell();
-                });
-            }
-        }
-
-        @Override
-        public void onAway(StoreException problem) {
-            blind = problem;
-            scheduler.after(Duration.ZERO, () -> {
-                synchronized (turn) {
-                    if (blind != null && !closed) {
-                        feed.fail(problem);
-                    }
-                }
-                feed.tell();
-            });
-        }
-    }
-
-    private void refreshAfter(Duration delay, AtomicBoolean due) {
-        if (!closed && due.compareAndSet(false, true)) {
-            scheduler.after(delay, () -> {
-                due.set(false);
-                refresh();
-            });
-        }
-    }
-
     /** Reads the store on this thread, and notifies the listeners. Returns whether the store holds the current revision. */
     public boolean refresh() {
-        if (closed) {
-            return false;
-        }
-        try {
-            take();
-            return true;
-        } catch (DocumentException e) {
-            return false;
-        } finally {
-            feed.tell();
-        }
-    }
-
-    /** Reads the store and adopts what it has. A problem is noted for the listeners, and thrown. */
-    private Found take() {
-        synchronized (turn) {
-            try {
-                Store.Content content = store.read()
-                        .orElseThrow(() -> missing(
-                                store,
-                                "publish it again with a version above "
-                                        + current().version()));
-                return take(content);
-            } catch (DocumentException e) {
-                if (!closed) {
-                    feed.fail(e);
-                }
-                if (e instanceof StoreException) {
-                    refreshAfter(RETRY, retryIsDue);
-                }
-                throw e;
-            }
-        }
-    }
-
-    private Found take(Store.Content content) {
-        Revision revision = last != null && Arrays.equals(last.content().bytes(), content.bytes())
-                ? last.revision()
-                : readNew(content);
-        adopt(revision, content.bytes());
-        last = new Found(content, revision);
-        return last;
-    }
-
-    private Revision readNew(Store.Content content) {
-        Revision revision = known.read(content.bytes());
-        revision = revision == null
-                ? parse(store, content, current().topology().nodes().size(), check)
-                : checked(store, revision, check);
-        if (revision.state() == Revision.State.COPYING) {
-            known.foresee(revision, content);
-        }
-        return revision;
-    }
-
-    /** Adopts what a watch has brought. If that is refused, it may only be late: a read must decide. */
-    private boolean takeNews(Store.Content written) {
-        synchronized (turn) {
-            try {
-                take(written);
-                return true;
-            } catch (DocumentException e) {
-                return false;
-            }
-        }
-    }
-
-    /**
-     * The copy is written first, so that a restart never goes back behind what was served. But clients do not wait for the
-     * disk during a hold. There the fences stop a router that has gone back.
-     */
-    private void adopt(Revision revision, byte[] document) {
-        if (closed) {
-            return;
-        }
-        LocalCopy local = copy;
-        if (local != null && revision.version() > current().version()) {
-            dueCopy.set(() -> local.keep(revision.version(), document));
-            if (revision.state() == Revision.State.HOLDING || current().state() == Revision.State.HOLDING) {
-                scheduler.after(AFTER_HOLD, this::writeCopy);
-            } else {
-                writeCopy();
-            }
-        }
-        feed.adopt(revision, blind);
-        store.hurry(revision.state() != Revision.State.PLAIN);
-    }
-
-    private void writeCopy() {
-        Runnable due = dueCopy.getAndSet(null);
-        if (due != null) {
-            due.run();
-        }
+        return follower.refresh();
     }
 
     @Override
@@ -370,7 +151,7 @@ public final class StoreSource implements TopologySource {
 
     @Override
     public boolean isRemote() {
-        return !(store instanceof FileStore);
+        return store.isRemote();
     }
 
     @Override
@@ -385,7 +166,7 @@ public final class StoreSource implements TopologySource {
 
     @Override
     public CompletionStage<Revision> read() {
-        return later(() -> take().revision());
+        return later(() -> follower.take().revision());
     }
 
     /** Callers share a read that has not begun yet. So reads do not pile up while the store is slow. */
@@ -396,10 +177,8 @@ public final class StoreSource implements TopologySource {
                 synchronized (this) {
                     nextRead = null;
                 }
-                if (store instanceof FileStore) {
-                    FileStore.refuseConfigMap(Path.of(store.name()));
-                }
-                return take().revision();
+                store.requireNewest();
+                return follower.take().revision();
             });
         }
         return nextRead;
@@ -424,71 +203,14 @@ public final class StoreSource implements TopologySource {
     @Override
     public CompletionStage<Revision> propose(
             long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
-        return later(() -> {
-            if (next.version() <= expectedVersion) {
-                throw new IllegalArgumentException(
-                        "a proposed topology must have a version above the expected " + expectedVersion + " (was "
-                                + next.version() + "): make it from the current one; nothing was changed");
-            }
-            if (noActiveNode == NoActiveNode.REFUSED) {
-                requireActiveNode(next.topology());
-                next.next().ifPresent(StoreSource::requireActiveNode);
-            }
-            check.accept(next);
-            return publish(expectedVersion, next, command);
-        });
+        return later(() -> publisher.propose(expectedVersion, next, command, noActiveNode));
     }
 
-    private Revision publish(long expectedVersion, Revision next, String command) {
-        synchronized (turn) {
-            while (true) {
-                // The store compares anyway. If that fails, the move is no longer this source's own.
-                Found found = last != null
-                                && last.revision().version() == expectedVersion
-                                && history.isOwnMove(last.revision())
-                        ? last
-                        : take();
-                Revision before = found.revision();
-                if (before.version() != expectedVersion) {
-                    throw new VersionConflictException(
-                            name(),
-                            expectedVersion,
-                            before,
-                            history.between(expectedVersion + 1, before.version(), before));
-                }
-                requireEpoch(before.topology(), next.topology());
-                byte[] document = known.write(next, found.content());
-                if (history.publish(found.content(), before, next, document, command)) {
-                    adopt(next, document);
-                    return next;
-                }
-            }
-        }
-    }
-
-    private static void requireEpoch(Topology before, Topology next) {
-        long least =
-                before.placementFingerprint().equals(next.placementFingerprint()) ? before.epoch() : before.nextEpoch();
-        if (next.epoch() < least) {
-            throw new IllegalArgumentException("the proposed topology must have epoch " + least + " or more (was "
-                    + next.epoch() + "): make it from the current one; nothing was changed");
-        }
-    }
-
-    private static void requireActiveNode(Topology next) {
-        if (next.nodes().stream().noneMatch(Node::isActive)) {
-            throw new IllegalArgumentException("a proposed topology must have an active node (has none of "
-                    + next.nodes().size()
-                    + "), or no key has an owner: give one a weight above 0, or allow it expressly;"
-                    + " nothing was changed");
-        }
-    }
-
-    /** Runs work by the scheduler. Listeners are informed before its stage completes. */
+    /** Runs work by the scheduler. Listeners are notified before its stage completes. */
     private CompletionStage<Revision> later(Supplier<Revision> work) {
         CompletableFuture<Revision> done = new CompletableFuture<>();
         waiting.add(done);
-        if (closed) {
+        if (follower.isClosed()) {
             failWaiting();
         } else {
             scheduler.after(Duration.ZERO, () -> run(work, done));
@@ -512,10 +234,8 @@ public final class StoreSource implements TopologySource {
 
     @Override
     public void close() {
-        closed = true;
-        feed.close();
+        follower.close();
         failWaiting();
-        writeCopy();
         ownThread.close();
         store.close();
     }

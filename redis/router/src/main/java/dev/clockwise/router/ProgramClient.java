@@ -1,8 +1,8 @@
 package dev.clockwise.router;
 
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.redis.RedisClient;
 import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Request;
@@ -42,7 +42,7 @@ final class ProgramClient {
 
     private final ArrayDeque<Asked> given = new ArrayDeque<>();
     private final Replies replies = new Replies();
-    private final CompletableFuture<RedisClient> session = new CompletableFuture<>();
+    private final CompletableFuture<ClientSession> session = new CompletableFuture<>();
     private boolean wanted = true;
     private boolean giving;
     private volatile boolean closed;

@@ -61,7 +61,7 @@ public final class Router implements AutoCloseable {
         loops = EventLoops.start("clockwise-client", 1);
         try {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
-            loop = router.fleet().loops().get(0);
+            loop = router.fleet().controlLoop();
 
             commands = router.commands(loop, Admission.OPEN);
             shared = new ProgramClient(loop, commands, Limits.DEFAULT);

@@ -4,12 +4,10 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.ModuleArchitecture;
-import dev.clockwise.wire.command.CommandKind;
 import io.netty.bootstrap.Bootstrap;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,9 +21,9 @@ class ArchitectureTest extends ModuleArchitecture {
                 Router.class,
                 List.of(
                         "dev.clockwise.router.node",
+                        "dev.clockwise.router.fence",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.client",
-                        "dev.clockwise.router.protocol",
                         "dev.clockwise.router.route",
                         "dev.clockwise.router.channels",
                         "dev.clockwise.router.redis",
@@ -60,13 +58,12 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void nodesFleetAndClientsKnowNoProtocol() {
+    void connectionsKnowNoFenceAndNoStore() {
         noClasses()
-                .that(resideInAnyPackage("..router.node", "..router.fleet", "..router.client"))
+                .that()
+                .resideInAnyPackage("..router.node")
                 .should()
-                .dependOnClassesThat(resideInAnyPackage("..wire.resp", "..wire.command")
-                        .and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind.class)))
-                        .and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind[].class))))
+                .dependOnClassesThat(resideInAnyPackage("..router.fence", "..topology", "..topology.store"))
                 .check(classes);
     }
 

@@ -12,7 +12,7 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.redis.Admission;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.FixedTopologySource;
@@ -109,7 +109,7 @@ class VirtualClockTest implements Environment {
                 .withChecks(new Checks(null, 3, 3));
         try (TopologySource source = new FixedTopologySource(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))));
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
-            FleetLoop nodes = router.fleet().loops().get(0);
+            FleetLoop nodes = router.fleet().controlLoop();
             Connection client =
                     new Connection(new ProgramClient(nodes, router.commands(nodes, Admission.OPEN), Limits.DEFAULT));
             CompletableFuture<Value> answered = client.send("GET", "user:42");

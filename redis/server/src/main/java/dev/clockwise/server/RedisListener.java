@@ -3,11 +3,10 @@ package dev.clockwise.server;
 import dev.clockwise.inspect.OldValueWatch;
 import dev.clockwise.inspect.OldValues;
 import dev.clockwise.inspect.RouterPresence;
-import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
 import dev.clockwise.router.node.Descriptors;
-import dev.clockwise.router.redis.RedisClient;
+import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.front.ClientAcceptor;
 import dev.clockwise.server.front.ClientFilter;
@@ -158,7 +157,7 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /** Its clients. */
-    public Clients<RedisClient> clients() {
+    public Clients clients() {
         return router.clients();
     }
 
@@ -187,7 +186,7 @@ public final class RedisListener implements AutoCloseable {
         draining = true;
         LOG.info("cluster {} takes no more clients; those that are there get their replies", cluster);
         await(channel.close());
-        clients().all().forEach(RedisClient::drain);
+        clients().all().forEach(client -> client.session().drain());
     }
 
     /** Closes at once: clients without a reply get none. Does nothing the second time, or after {@link #drain}. */

@@ -151,7 +151,8 @@ class ClusterFieldsTest {
                 assertThat(hasty.ask("GET k")).startsWith("-");
                 assertThat(site.server().clusters().get(1).listener().clients().all())
                         .singleElement()
-                        .satisfies(session -> assertThat(session.inFlight()).isEqualTo(1));
+                        .satisfies(client ->
+                                assertThat(client.session().inFlight()).isEqualTo(1));
             } finally {
                 redis.signal("CONT");
             }

@@ -2,6 +2,7 @@ package dev.clockwise.topology.file;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Scheduler;
 import dev.clockwise.topology.store.SchedulerThread;
 import dev.clockwise.topology.store.Store;
@@ -80,6 +81,26 @@ public final class FileStore implements Store {
     @Override
     public String name() {
         return file.toString();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return false;
+    }
+
+    @Override
+    public Revision parse(Content content, int nodesInUse) {
+        return CutFiles.parse(content.bytes(), name(), nodesInUse);
+    }
+
+    @Override
+    public DocumentException missing(String remedy) {
+        return new StoreException(name(), "cannot be read: no such file: check the path");
+    }
+
+    @Override
+    public void requireNewest() {
+        refuseConfigMap(file);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.clockwise.topology.store;
 
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +67,29 @@ public interface Store extends AutoCloseable {
     default boolean mayReplace() {
         throw new StoreException(name(), "does not report its rights");
     }
+
+    /** Whether others may reach this store while this process cannot. The default is true. */
+    default boolean isRemote() {
+        return true;
+    }
+
+    /**
+     * The revision in a document that was read.
+     *
+     * @param nodesInUse how many nodes the last good document had, or 0; it helps to notice a document that was cut short
+     * @throws DocumentException if it is no topology document
+     */
+    default Revision parse(Content content, int nodesInUse) {
+        return TopologyDocument.parseRevision(content.bytes(), name());
+    }
+
+    /** What to throw if there is no document. {@code remedy} says how to publish one. */
+    default DocumentException missing(String remedy) {
+        return new DocumentException(name(), "holds no topology: " + remedy);
+    }
+
+    /** Throws if {@link #read} may return a late copy of the document. By default it never does. */
+    default void requireNewest() {}
 
     /** The versions that have a history entry, lowest first. */
     List<Long> versions();

@@ -1,10 +1,10 @@
 package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.router.protocol.Fence;
-import dev.clockwise.router.protocol.InternalCommand;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;

@@ -32,4 +32,9 @@ public final class MoveException extends RuntimeException {
     public boolean isRetryable() {
         return retryable;
     }
+
+    /** The same problem as one of these. Even a fault of this program must not leave a hold behind. */
+    public static MoveException of(RuntimeException problem) {
+        return problem instanceof MoveException known ? known : new MoveException(problem.toString(), problem);
+    }
 }

@@ -2,17 +2,17 @@ package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
-import dev.clockwise.router.node.LoopFlush;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.node.Role;
-import dev.clockwise.router.protocol.Fence;
-import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.resp.Value;
@@ -22,6 +22,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -70,12 +71,10 @@ public final class Nodes implements AutoCloseable {
             String kind,
             Runnable afterClose) {
         EventLoop loop = environment.loops().get(0);
-        Dialer dialer = new Dialer(
-                environment,
-                loop,
-                new LoopFlush(loop),
-                options.apply(NodeOptions.of(kind + ProcessHandle.current().pid())),
-                new Dialer.Shared(source));
+        NodeOptions chosen =
+                options.apply(NodeOptions.of(kind + ProcessHandle.current().pid()));
+        Dialer dialer =
+                new Dialer(environment, loop, chosen, new ConcurrentHashMap<>(), new Fencing(source, loop, chosen));
         return new Nodes(
                 loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version), afterClose);
     }

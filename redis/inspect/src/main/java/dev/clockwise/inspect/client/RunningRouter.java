@@ -24,7 +24,7 @@ public final class RunningRouter {
     /** The router that has this fleet. */
     public RunningRouter(Fleet fleet) {
         this.fleet = fleet;
-        this.loop = fleet.loops().get(0);
+        this.loop = fleet.controlLoop();
         this.nodes = new Nodes(
                 loop.loop(), (node, spoken) -> loop.exclusive(node, spoken).onlooker(), () -> {});
     }

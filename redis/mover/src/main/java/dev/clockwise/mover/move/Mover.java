@@ -2,9 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.mover.audit.Removal;
-import dev.clockwise.mover.copy.Sides;
 import dev.clockwise.mover.move.Leftovers.Trust;
 import dev.clockwise.mover.move.Outcome.End;
 import dev.clockwise.router.fleet.EventLoops;
@@ -12,7 +10,6 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * anew. Its methods work on the calling thread, one call at a time. Only {@link #stop} is thread-safe.
  */
 public final class Mover implements AutoCloseable {
-    private static final int MOST_ATTEMPTS = 5;
 
     private final TopologySource source;
     private final MoveOptions options;
@@ -67,17 +63,17 @@ public final class Mover implements AutoCloseable {
             Removal.requireNoCopies(after);
             Revision found = job.document().read();
             if (LastMove.same(found.topology(), after)) {
-                return end(job, End.MOVED, clear(job, found, Trust.in(before, after)));
+                return end(job, End.MOVED, Cleanup.clear(job, found, Trust.in(before, after)));
             }
             if (!LastMove.same(found.topology(), before)) {
                 return end(
                         job, End.FAILED, job.document().changed(found) + ": plan the move again; nothing was changed");
             }
             if (found.next().filter(next -> LastMove.same(next, after)).isEmpty()) {
-                Optional.ofNullable(clear(job, found, Trust.in(before, after)))
+                Cleanup.clear(job, found, Trust.in(before, after))
                         .ifPresent(problem -> job.tally().note("of the move before, " + problem));
             }
-            return attempts(job, moving);
+            return finish(job, new Attempts(job, moving).run());
         });
     }
 
@@ -97,7 +93,7 @@ public final class Mover implements AutoCloseable {
                                 + ", so the new owners serve and nothing was cancelled: to go back, use --reverse");
             }
             List<Topology> named = List.of(found.topology(), found.next().orElse(found.topology()));
-            return end(job, End.CANCELLED, clear(job, found, new Trust(named, forced)));
+            return end(job, End.CANCELLED, Cleanup.clear(job, found, new Trust(named, forced)));
         });
     }
 
@@ -128,147 +124,28 @@ public final class Mover implements AutoCloseable {
         }
     }
 
-    /** Each round reads what has become of the document. Then it ends, cancels, or makes an attempt. */
-    private Outcome attempts(Job job, MovingKeys moving) {
-        Topology before = moving.before().topology();
-        Topology after = moving.after().topology();
-        Document document = job.document();
-        KnownKeys moved = KnownKeys.NONE;
-        MoveException problem = null;
-        boolean tookOver = false;
-        for (int round = 0; ; round++) {
-            Revision found = document.read();
-            tookOver |= round == 0 && found.next().isPresent();
-            try {
-                if (document.hasSwitched(found)) {
-                    break;
-                }
-                if (document.isTakenAway(found) || !LastMove.same(found.topology(), before)) {
-                    return giveWay(job, found, moving, tookOver);
-                }
-                if (waits.isStopped()) {
-                    return end(job, End.CANCELLED, giveUp(job, found, after, tookOver));
-                }
-                if (problem != null && (!problem.isRetryable() || round >= MOST_ATTEMPTS)) {
-                    Optional.ofNullable(giveUp(job, found, after, tookOver)).ifPresent(job.tally()::note);
-                    return end(job, End.FAILED, problem.getMessage() + "; no key has changed its owner");
-                }
-                if (problem != null) {
-                    job.tally().note("the copy begins again: " + problem.getMessage());
-                }
-                moved = Move.attempt(job, found, moving);
-                break;
-            } catch (RuntimeException e) {
-                if (document.isSwitchConfirmed()) {
-                    return end(job, End.MOVED, leftBecause(job, e));
-                }
-                if (problem == null || problem.isRetryable()) {
-                    problem = asStop(e);
-                }
-                if (round == 2 * MOST_ATTEMPTS) {
-                    throw problem;
-                }
-            }
+    private Outcome finish(Job job, Attempts.Result result) {
+        if (result instanceof Attempts.Switched switched) {
+            Runnable removal =
+                    () -> Leftovers.removeOriginals(job, job.document().hold(), switched.originals()); // M9
+            return end(job, End.MOVED, Cleanup.removal(job, removal));
+        } else if (result instanceof Attempts.SwitchedWithFault switched) {
+            return end(job, End.MOVED, Cleanup.leftBecause(job, switched.fault()));
+        } else if (result instanceof Attempts.Cancelled cancelled) {
+            return end(job, End.CANCELLED, cancelled.leftovers());
+        } else if (result instanceof Attempts.Overtaken overtaken) {
+            return end(job, End.OVERTAKEN, overtaken.why());
         }
-        KnownKeys originals = moved;
         return end(
-                job, End.MOVED, removal(job, () -> Leftovers.removeOriginals(job, document.hold(), originals))); // M9
+                job, End.FAILED, ((Attempts.Failed) result).problem().getMessage() + "; no key has changed its owner");
     }
 
-    private Outcome giveWay(Job job, Revision found, MovingKeys moving, boolean tookOver) {
-        Topology before = moving.before().topology();
-        Topology after = moving.after().topology();
-        String changed = job.document().changed(found);
-        if (!Leftovers.serves(found, before)) {
-            return end(
-                    job,
-                    End.OVERTAKEN,
-                    changed + ", so this move has ended; no key is lost" + copiesLeft(job, found, moving));
-        }
-        job.tally().note(changed + ", which cancels the move");
-        return end(job, End.CANCELLED, giveUp(job, found, after, tookOver));
+    private Outcome end(Job job, End end, Optional<String> problem) {
+        return job.tally().outcome(end, problem.orElse(null), source.current());
     }
 
-    /** A move to the same topology deletes or replaces the copies. Any other change may leave them. */
-    private static String copiesLeft(Job job, Revision found, MovingKeys moving) {
-        if (!job.tally().hasTouchedServers()
-                || LastMove.same(
-                        found.next().orElse(found.topology()), moving.after().topology())) {
-            return "";
-        }
-        List<String> targets =
-                Sides.of(moving).targets().stream().map(Nodes::place).toList();
-        return ", but its copies may remain at " + Wording.list(targets, 5)
-                + ": when the other change is done, run clockwise audit --remove, and empty a server that is not in the topology";
-    }
-
-    /** Ends this mover's own move. Returns why leftovers remain, or null. */
-    private @Nullable String giveUp(Job job, Revision found, Topology target, boolean tookOver) {
-        if (job.document().isUntouched() || job.tally().attempts() == 0) {
-            return null;
-        }
-        if (!job.tally().hasTouchedServers() && !tookOver) {
-            // Nothing was copied, whatever the fences say.
-            makePlain(job, found);
-            return null;
-        }
-        long last = found.next().isPresent() ? found.version() : Math.max(0, found.version() - 1);
-        return abandon(job, found, found.thenCopying(target).withVersion(last));
-    }
-
-    /** Ends the move of another, and removes what the last move has left. Returns why leftovers remain, or null. */
-    private @Nullable String clear(Job job, Revision found, Trust trust) {
-        Revision now = found;
-        for (int tries = 1; now.next().isPresent(); tries++) {
-            try {
-                return abandon(job, now, now);
-            } catch (MoveException e) {
-                now = job.document().read();
-                if (tries == MOST_ATTEMPTS || !now.topology().equals(found.topology())) {
-                    throw e;
-                }
-            }
-        }
-        Revision plain = now;
-        return removal(job, () -> Leftovers.finishEarlier(job, plain, trust));
-    }
-
-    /** {@code last} is the last document of the move that is not plain. */
-    private @Nullable String abandon(Job job, Revision found, Revision last) {
-        makePlain(job, found);
-        return removal(job, () -> waits.despiteOneStop(() -> Leftovers.removeCopies(job, last)));
-    }
-
-    private static void makePlain(Job job, Revision found) {
-        if (found.state() != Revision.State.PLAIN) {
-            job.tally().step(Step.CANCEL);
-            job.document().publish(found.then(found.topology()));
-        }
-    }
-
-    private static @Nullable String removal(Job job, Runnable work) {
-        try {
-            work.run();
-            return null;
-        } catch (RuntimeException e) {
-            return leftBecause(job, e);
-        }
-    }
-
-    private static String leftBecause(Job job, RuntimeException problem) {
-        return (job.tally().keepsOriginals()
-                        ? "the remaining originals are kept, because they may be the only copies: "
-                        : "keys may be left at servers that do not own them: ")
-                + asStop(problem).getMessage();
-    }
-
-    /** Even a fault of this program must not leave a hold behind. */
-    private static MoveException asStop(RuntimeException problem) {
-        return problem instanceof MoveException stop ? stop : new MoveException(problem.toString(), problem);
-    }
-
-    private Outcome end(Job job, End end, @Nullable String problem) {
-        return job.tally().outcome(end, problem, source.current());
+    private Outcome end(Job job, End end, String problem) {
+        return end(job, end, Optional.of(problem));
     }
 
     @Override

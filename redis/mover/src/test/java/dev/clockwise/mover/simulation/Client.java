@@ -3,8 +3,8 @@ package dev.clockwise.mover.simulation;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
-import dev.clockwise.router.redis.RedisClient;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -26,7 +26,7 @@ final class Client implements ReplySink {
     private final EventLoop loop;
     private final Queue<Asked> open = new ArrayDeque<>();
     private final Runnable done;
-    private @Nullable RedisClient session;
+    private @Nullable ClientSession session;
 
     /** It closes when no request is open any more, and then runs {@code done}. */
     Client(World world, Cast.RunningRouter running, Runnable done) {

@@ -1,6 +1,6 @@
 package dev.clockwise.mover.simulation;
 
-import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.fence.Fence;
 import java.util.List;
 import java.util.Set;
 

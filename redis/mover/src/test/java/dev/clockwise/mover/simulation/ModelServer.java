@@ -1,6 +1,6 @@
 package dev.clockwise.mover.simulation;
 
-import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.fence.Fence;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

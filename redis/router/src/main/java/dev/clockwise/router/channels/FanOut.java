@@ -4,7 +4,7 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.Outgoing;
-import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,7 +55,9 @@ final class FanOut {
     private void closeSlowest() {
         long aim = heldBytes / 2;
         List<ClientSession> clients = new ArrayList<>(behind);
-        clients.sort(Comparator.comparingLong(ClientSession::sharedBytes).reversed());
+        clients.sort(Comparator.comparingLong(
+                        (ClientSession client) -> client.memory().sharedBytes())
+                .reversed());
         for (int i = 0; i < clients.size() && heldBytes > aim; i++) {
             clients.get(i).evict();
         }
@@ -81,11 +83,11 @@ final class FanOut {
                 hold(size);
             }
             behind.add(client);
-            client.share(size);
+            client.memory().share(size);
             listener.deliver(bytes.retainedDuplicate());
             client.sink().whenTaken(() -> {
-                client.share(-size);
-                if (client.sharedBytes() == 0) {
+                client.memory().share(-size);
+                if (client.memory().sharedBytes() == 0) {
                     behind.remove(client);
                 }
                 if (--readers == 0) {

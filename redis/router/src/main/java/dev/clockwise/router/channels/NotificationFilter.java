@@ -1,10 +1,10 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.protocol.Fence;
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Planner;
 import io.netty.buffer.ByteBuf;

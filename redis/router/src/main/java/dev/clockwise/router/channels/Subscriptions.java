@@ -4,7 +4,7 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,20 +40,19 @@ public final class Subscriptions {
     private static final int TOPIC_OVERHEAD = 512;
 
     private final ClientSession session;
-    private final Supplier<RedisProtocol> protocol;
+
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
     private long bytes;
     private boolean slow;
     private long slowSince;
 
-    /** A client that listens to nothing yet. {@code protocol} reports what it speaks at the moment. */
-    public Subscriptions(ClientSession session, Supplier<RedisProtocol> protocol) {
+    /** A client that listens to nothing yet.  */
+    public Subscriptions(ClientSession session) {
         this.session = session;
-        this.protocol = protocol;
     }
 
     RedisProtocol protocol() {
-        return protocol.get();
+        return session.protocol();
     }
 
     ClientSession session() {
@@ -190,7 +188,7 @@ public final class Subscriptions {
             return;
         }
         session.sink().message(message);
-        session.count();
+        session.memory().count();
         long unread = session.sink().unread();
         if (unread > MOST_UNREAD || isSlow(unread)) {
             LOG.warn(

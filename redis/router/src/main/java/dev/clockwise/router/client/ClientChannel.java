@@ -3,7 +3,6 @@ package dev.clockwise.router.client;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Outgoing;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -23,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A client at the other end of a channel. Used in the channel's event loop, which is that of the session. */
-public final class ClientChannel<C extends ClientSession> extends ChannelInboundHandlerAdapter implements ReplySink {
+public final class ClientChannel extends ChannelInboundHandlerAdapter implements ReplySink {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
 
@@ -32,21 +31,21 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     private final Channel channel;
     private final Outgoing outgoing;
-    private final C session;
+    private final ClientSession session;
     private boolean heard;
 
     /** Whether the client takes no more replies. What it has sent is still served, as Redis does. */
     private boolean gone;
 
     /** A client that has just come. {@code open} makes its session, which gives its replies to this. */
-    public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, C> open) {
+    public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, ClientSession> open) {
         this.channel = channel;
         this.outgoing = new Outgoing(channel, loop.flush());
         this.session = open.apply(this);
     }
 
     /** The client's session. */
-    public C session() {
+    public ClientSession session() {
         return session;
     }
 
@@ -170,7 +169,7 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
 
     @Override
     public boolean isWritable() {
-        return gone || channel.isWritable();
+        return gone || outgoing.isWritable();
     }
 
     @Override
@@ -185,7 +184,7 @@ public final class ClientChannel<C extends ClientSession> extends ChannelInbound
         if (gone) {
             abort();
         } else {
-            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> abort());
+            outgoing.whenWritten(this::abort);
         }
     }
 

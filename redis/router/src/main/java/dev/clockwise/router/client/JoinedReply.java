@@ -2,8 +2,10 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,8 @@ public final class JoinedReply {
     private int missing;
     /** Bytes of the replies that are there. */
     private long held;
+    /** Replaces the reply, if follow-up work has failed. */
+    private @Nullable String error;
 
     /**
      * A reply of so many parts.
@@ -48,9 +52,7 @@ public final class JoinedReply {
 
             @Override
             protected void failed(Failure failure) {
-                put(
-                        number,
-                        pending.session().isClosed() ? null : pending.session().error(failure.error()));
+                put(number, pending.session().error(failure.error()));
             }
 
             @Override
@@ -65,37 +67,52 @@ public final class JoinedReply {
         };
     }
 
-    private void put(int number, @Nullable ByteBuf reply) {
+    /** The reply also waits for this work. If it fails, its error is the reply. Call it before the last part is sent. */
+    public void waitFor(CompletionStage<?> work) {
+        missing++;
+        CompletionStage<?> unused = work.whenComplete((done, problem) -> {
+            error = problem == null ? error : InternalCommand.Failed.of(problem).error();
+            arrived();
+        });
+    }
+
+    private void put(int number, ByteBuf reply) {
         ClientSession session = pending.session();
-        if (reply != null && (pending.isDropped() || session.postpone(pending, reply.readableBytes()))) {
-            reply.release();
-        } else if (reply != null) {
+        ByteBuf admitted = session.admit(pending, reply);
+        if (admitted != null) {
             // The parts of the largest reply must leave room for their copy.
-            ByteBuf kept =
-                    Pieces.tight(session.admit(reply), session.loop().memory().backlog() / replies.length);
+            ByteBuf kept = Pieces.tight(admitted, session.loop().memory().backlog() / replies.length);
             replies[number] = kept;
             held += Pieces.weight(kept);
-            session.holdPart(Pieces.weight(kept));
+            session.memory().addEarly(Pieces.weight(kept));
+            session.memory().count();
         }
+        arrived();
+    }
+
+    private void arrived() {
         if (--missing > 0 || pending.isDropped()) {
             return;
         }
+        ClientSession session = pending.session();
         // Joining copies the parts.
         long copy = 0;
         for (ByteBuf part : replies) {
             copy += part.readableBytes();
         }
-        boolean fits = session.reserveReply(copy);
+        String refusal = error != null || session.memory().reserveReply(copy)
+                ? error
+                : session.loop().memory().replyRefusal();
         uncount();
         try {
-            pending.complete(() -> fits ? join.apply(replies) : session.replyRefusal());
+            pending.complete(() -> refusal == null ? join.apply(replies) : session.error(refusal));
         } finally {
             release();
         }
     }
 
     private void uncount() {
-        pending.session().holdPart(-held);
+        pending.session().memory().addEarly(-held);
         held = 0;
     }
 

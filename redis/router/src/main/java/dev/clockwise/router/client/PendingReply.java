@@ -1,8 +1,7 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.node.Pieces;
 import io.netty.buffer.ByteBuf;
-import java.util.Objects;
+import io.netty.buffer.ByteBufAllocator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,9 @@ public final class PendingReply {
             "ERR a node's reply is not one that Redis gives to this command: nobody knows whether it was done";
 
     private final ClientSession session;
-    private @Nullable ByteBuf reply;
+    /** The reply, while it waits for earlier ones. */
+    @Nullable
+    ByteBuf reply;
 
     /** Its request, if that may be served again. */
     private @Nullable ByteBuf request;
@@ -52,26 +53,27 @@ public final class PendingReply {
         return each == null;
     }
 
-    void copyRequestTo(ByteBuf out) {
-        ByteBuf frame = Objects.requireNonNull(request);
-        out.writeBytes(frame, 0, frame.writerIndex());
+    /** A copy of these requests. */
+    ByteBuf requestsFromHere() {
+        ByteBuf requests = ByteBufAllocator.DEFAULT.ioBuffer();
+        for (PendingReply each = this; each != null && each.request != null; each = each.next) {
+            requests.writeBytes(each.request, 0, each.request.writerIndex());
+        }
+        return requests;
     }
 
     /** Whether nobody takes the reply. */
-    boolean isDropped() {
+    public boolean isDropped() {
         return dropped || session.isClosed();
     }
 
     /** The reply, which this owns from now on. */
     public void complete(ByteBuf bytes) {
-        if (isDropped() || session.postpone(this, bytes.readableBytes())) {
-            bytes.release();
-            return;
-        }
         int length = bytes.readableBytes();
-        ByteBuf kept = session.admit(bytes);
-        reply = session.isNext(this) ? kept : Pieces.tight(kept);
-        session.completed(this, length, Pieces.weight(reply));
+        ByteBuf admitted = session.admit(this, bytes);
+        if (admitted != null) {
+            session.complete(this, admitted, length);
+        }
     }
 
     /**
@@ -104,32 +106,18 @@ public final class PendingReply {
     /** The client is gone, or the request is postponed: nobody takes the reply. */
     void drop() {
         dropped = true;
-        ByteBuf taken = take();
-        if (taken != null) {
-            session.holdPart(-Pieces.weight(taken));
-            taken.release();
-        }
+        releaseRequest();
         if (drop != null) {
             drop.run();
             drop = null;
         }
     }
 
-    /** Whether it has its reply. */
-    boolean isComplete() {
-        return reply != null;
-    }
-
-    /** The reply, for whoever writes it. */
-    @Nullable
-    ByteBuf take() {
+    void releaseRequest() {
         if (request != null) {
             request.release();
             request = null;
         }
-        ByteBuf taken = reply;
-        reply = null;
-        return taken;
     }
 
     ClientSession session() {

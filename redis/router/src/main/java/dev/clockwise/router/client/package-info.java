@@ -1,8 +1,7 @@
 /**
- * One client, in any protocol. Begin at {@code ClientSession}: each request gets a {@code PendingReply}, and these leave
- * in order. A {@code RelayedCall} completes one from one node, a {@code JoinedReply} from several.
- *
- * <p>{@code Window}, {@code RateLimiter} and {@code node.Memory} keep a client from taking too much.
+ * One client's connection. Begin at {@code ClientSession}: it reads requests from a {@code RequestBuffer}, and each gets a
+ * {@code PendingReply} in the {@code ReplyQueue}. A {@code RelayedCall} completes one from one node, a {@code JoinedReply}
+ * from several. {@code FlowControl} and {@code ClientMemory} keep a client from taking too much.
  */
 @NullMarked
 package dev.clockwise.router.client;

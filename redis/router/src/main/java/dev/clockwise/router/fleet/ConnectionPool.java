@@ -3,7 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.NodeProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ public final class ConnectionPool {
     /** A connection that was idle for so long is closed at the next sweep. Sweeps are as far apart. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Kind(Endpoint endpoint, NodeProtocol protocol) {}
+    private record Kind(Endpoint endpoint, RedisProtocol protocol) {}
 
     private record Idle(NodeConnection connection, long since) {}
 
@@ -34,7 +34,7 @@ public final class ConnectionPool {
     }
 
     /** An idle connection, or a new one. The caller gives it back or closes it. */
-    public NodeConnection borrow(Node node, NodeProtocol protocol) {
+    public NodeConnection borrow(Node node, RedisProtocol protocol) {
         ArrayDeque<Idle> kept = idle.get(new Kind(Endpoint.of(node), protocol));
         while (kept != null && !kept.isEmpty()) {
             NodeConnection connection = kept.removeLast().connection();

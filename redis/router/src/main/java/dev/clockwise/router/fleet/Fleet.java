@@ -1,10 +1,11 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.DoubtfulConnections;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.node.NodeProtocol;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +52,7 @@ public final class Fleet implements AutoCloseable {
     /** Why the source has no good document now. It may come and go while a refusal stays. */
     private volatile @Nullable RuntimeException sourceProblem;
 
-    private Fleet(
-            TopologySource source,
-            Environment environment,
-            NodeProtocol protocol,
-            FleetOptions options,
-            Readmission readmission) {
+    private Fleet(TopologySource source, Environment environment, FleetOptions options, Readmission readmission) {
         this.options = options;
         this.source = source;
         Revision first = source.current();
@@ -65,47 +62,35 @@ public final class Fleet implements AutoCloseable {
                 first,
                 options,
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)));
-        Dialer.Shared dialing = new Dialer.Shared(source);
+        Map<String, DoubtfulConnections> doubtful = new ConcurrentHashMap<>();
         for (EventLoop loop : environment.loops()) {
-            loops.put(
-                    loop, new FleetLoop(environment, loop, protocol, options.nodes(), dialing, state, loops.isEmpty()));
+            Dialer dialer = new Dialer(
+                    environment, loop, options.nodes(), doubtful, new Fencing(source, loop, options.nodes()));
+            loops.put(loop, new FleetLoop(environment, loop, dialer, state, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
-        checks = new HealthChecks(loops.values().iterator().next(), state, options.checks());
+        checks = new HealthChecks(controlLoop(), state, options.checks());
         accepted = state.table();
-        waits.changed(accepted, loops().get(0));
+        waits.changed(accepted, controlLoop());
         HoldDeadline deadline = new HoldDeadline(
-                source, environment, loops().get(0), options.nodes().replyTimeout(), version -> {
+                source, environment, controlLoop(), options.nodes().replyTimeout(), version -> {
                     state.overdue(version);
                     wakeLoops();
                 });
-        loops().get(0).watch(deadline);
-        loops().get(0).loop().execute(() -> deadline.changed(state.table()));
+        controlLoop().watch(deadline);
+        controlLoop().loop().execute(() -> deadline.changed(state.table()));
         subscription = source.watch(new Updates());
     }
 
     /**
      * The nodes of a source's topology, in event loops of the caller's, who closes them after the fleet is closed.
      *
+     * @param readmission runs before a node that was down serves again, under {@link FailurePolicy#REROUTE}
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public static Fleet start(
-            TopologySource source, Environment environment, NodeProtocol protocol, FleetOptions options) {
-        return new Fleet(source, environment, protocol, options, Readmission.AT_ONCE);
-    }
-
-    /**
-     * The same, with something to be done before a node that was down serves again, for {@link FailurePolicy#REROUTE}.
-     *
-     * @throws IllegalArgumentException if a node of the topology has no address
-     */
-    public static Fleet start(
-            TopologySource source,
-            Environment environment,
-            NodeProtocol protocol,
-            FleetOptions options,
-            Readmission readmission) {
-        return new Fleet(source, environment, protocol, options, readmission);
+            TopologySource source, Environment environment, FleetOptions options, Readmission readmission) {
+        return new Fleet(source, environment, options, readmission);
     }
 
     private void returned(Node node, @Nullable Throwable problem) {
@@ -173,7 +158,7 @@ public final class Fleet implements AutoCloseable {
         state.publish(next, () -> {
             // 4. Each loop leaves the old nodes and notifies its watchers. They move blocked clients and subscriptions.
             wakeLoops();
-            waits.changed(next, loops().get(0));
+            waits.changed(next, controlLoop());
         });
     }
 
@@ -239,6 +224,11 @@ public final class Fleet implements AutoCloseable {
     /** Its parts, one for each event loop, in the order of those. */
     public List<FleetLoop> loops() {
         return List.copyOf(loops.values());
+    }
+
+    /** The loop that does the work which a router does only once, such as health checks. */
+    public FleetLoop controlLoop() {
+        return loops.values().iterator().next();
     }
 
     /** Begins some work in each event loop. The result is done when it is done in all. */

@@ -10,8 +10,7 @@ import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeObserver;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.NodeProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.node.Versions;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
@@ -43,8 +42,7 @@ public final class FleetLoop {
 
     private final Environment environment;
     private final EventLoop loop;
-    private final NodeProtocol protocol;
-    private final LoopFlush flush;
+
     private final Dialer dialer;
     private final FleetState state;
     private final NodeObserver observer;
@@ -86,19 +84,10 @@ public final class FleetLoop {
         }
     };
 
-    FleetLoop(
-            Environment environment,
-            EventLoop loop,
-            NodeProtocol protocol,
-            NodeOptions options,
-            Dialer.Shared dialing,
-            FleetState state,
-            boolean first) {
+    FleetLoop(Environment environment, EventLoop loop, Dialer dialer, FleetState state, boolean first) {
         this.environment = environment;
         this.loop = loop;
-        this.protocol = protocol;
-        this.flush = new LoopFlush(loop);
-        this.dialer = new Dialer(environment, loop, flush, options, dialing);
+        this.dialer = dialer;
         this.state = state;
         this.observer = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
         this.table = state.table();
@@ -110,12 +99,17 @@ public final class FleetLoop {
         return table;
     }
 
+    /** Whether another table was published since this one. No watcher runs. */
+    public boolean isOutdated(RoutingTable used) {
+        return state.table() != used;
+    }
+
     /** Connects to the new nodes of a table that is on its way, and lets the watchers prepare. */
     CompletableFuture<Void> prepare(RoutingTable next) {
         if (next.version() > table().version()) {
             coming.add(next);
         }
-        Set<NodeProtocol> inUse = new LinkedHashSet<>(List.of(protocol));
+        Set<RedisProtocol> inUse = new LinkedHashSet<>(List.of(RedisProtocol.RESP2));
         allShared().forEach(connection -> inUse.add(connection.protocol()));
         List<CompletableFuture<Void>> steps = new ArrayList<>();
         for (Node node : next.activeOrJoining()) {
@@ -174,13 +168,13 @@ public final class FleetLoop {
         table().activeOrJoining().forEach(node -> to(node).connect());
     }
 
-    /** The shared connection to a node of the table, in the fleet's own protocol. */
+    /** The shared connection to a node of the table, for the router's own calls. */
     public NodeConnection to(Node node) {
-        return to(node, protocol);
+        return to(node, RedisProtocol.RESP2);
     }
 
     /** The shared connection to a node of the table, for clients that speak this protocol. */
-    public NodeConnection to(Node node, NodeProtocol spoken) {
+    public NodeConnection to(Node node, RedisProtocol spoken) {
         List<NodeConnection> known = sharedByNode.get(node);
         if (known == null) {
             known = shared.computeIfAbsent(Endpoint.of(node), absent -> new ArrayList<>(2));
@@ -212,7 +206,7 @@ public final class FleetLoop {
     }
 
     /** A new connection for one user, who must close it. It ends when it breaks. */
-    public NodeConnection exclusive(Node node, NodeProtocol spoken) {
+    public NodeConnection exclusive(Node node, RedisProtocol spoken) {
         NodeConnection own = NodeConnection.exclusive(node, spoken, dialer, versions, broken -> {
             if (shared.containsKey(Endpoint.of(node))) {
                 to(node).kill(broken);
@@ -274,10 +268,10 @@ public final class FleetLoop {
 
     /** What is to be flushed in this loop. */
     public LoopFlush flush() {
-        return flush;
+        return dialer.turn();
     }
 
-    /** From now on somebody is informed of each new table, in this loop, before a command is planned by it. From any thread. */
+    /** From now on a watcher hears of each new table, in this loop, before a command is planned by it. From any thread. */
     public void watch(TableWatcher watcher) {
         watchers.add(watcher);
     }

@@ -1,8 +1,13 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
 import io.netty.util.concurrent.Future;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -46,15 +51,26 @@ final class HealthChecks implements AutoCloseable {
             if (!connection.isReady()) {
                 connection.connect();
             } else if (asked.add(node.id())) {
-                connection.send(connection
-                        .protocol()
-                        .check(
-                                () -> report(node, NodeHealth::checked),
-                                why -> report(node, health -> health.failed(why))));
-                connection.keepFence();
+                connection.send(ping(node));
+                connection.maintain();
             }
         }
         schedule();
+    }
+
+    private Call ping(Node node) {
+        return new OwnCall(
+                InternalCommand.frame("PING"),
+                reply -> {
+                    String text = reply.toString(StandardCharsets.UTF_8);
+                    boolean good = text.equals("+PONG\r\n") || text.startsWith("-BUSY ");
+                    report(
+                            node,
+                            good
+                                    ? NodeHealth::checked
+                                    : health -> health.failed("it answers PING with " + Failure.shown(text)));
+                },
+                failure -> report(node, health -> health.failed("PING had no answer")));
     }
 
     @Override

@@ -90,6 +90,12 @@ public final class MovingKeys {
 
     /** Whether the server of a key changes. */
     public boolean moves(byte[] key) {
-        return !fromServer(key).equals(toServer(key));
+        return moves(key, key.length);
+    }
+
+    boolean moves(byte[] key, int length) {
+        return !serversBefore
+                .getOrDefault(before.owner(key, 0, length).id(), "")
+                .equals(serversAfter.getOrDefault(after.owner(key, 0, length).id(), ""));
     }
 }

@@ -1,7 +1,6 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -12,9 +11,6 @@ import java.util.concurrent.CompletionStage;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 @FunctionalInterface
 public interface Readmission {
-
-    /** Nothing is. */
-    Readmission AT_ONCE = (fleet, node) -> CompletableFuture.completedFuture(null);
 
     /**
      * Begins. Meanwhile neither the node nor others serve its keys.

@@ -118,7 +118,12 @@ public final class RoutingTable {
 
     /** Whether a move is under way that takes this key to another server. */
     public boolean moves(byte[] key) {
-        return moving != null && moving.moves(key);
+        return moves(key, key.length);
+    }
+
+    /** The same for a key that is the first {@code length} bytes of an array. */
+    public boolean moves(byte[] key, int length) {
+        return moving != null && moving.moves(key, length);
     }
 
     /** Whether some commands must wait: for the switch, or for the copy of a big key. */

@@ -16,9 +16,8 @@ public abstract class Call {
     private final ByteBuf frame;
     private final boolean repeatable;
     private boolean marked;
-    private boolean sent;
-    /** Whether the frame is still this call's own. */
-    private boolean kept = true;
+    /** How often it was written. */
+    private int sent;
 
     private boolean over;
     private long deadline;
@@ -46,7 +45,7 @@ public abstract class Call {
         return this;
     }
 
-    /** This, with an {@linkplain NodeProtocol.Replies#mark end mark} if its reply can look like several replies. */
+    /** This, with an {@linkplain EndMarks end mark} if its reply can look like several replies. */
     public final Call markedIf(boolean needed) {
         marked = needed;
         return this;
@@ -56,16 +55,17 @@ public abstract class Call {
         return marked;
     }
 
-    /** It is to be sent from this moment on, in nanoseconds, and counts by a meter. */
-    final void begin(NodeMeter by, long nanoTime) {
+    /** It was routed under this version, is to be sent from this moment on, and counts by a meter. */
+    final void begin(NodeMeter by, long nanoTime, long version) {
         meter = by;
         begun = nanoTime;
+        routedUnder = version;
     }
 
     /** The node's reply, which this owns from now on. */
     protected abstract void answered(ByteBuf reply);
 
-    /** There will be no reply. */
+    /** There will be no reply. The frame is released after this. */
     protected abstract void failed(Failure failure);
 
     /** Whether nobody wants the answer any more, so that it need not be sent. */
@@ -88,18 +88,12 @@ public abstract class Call {
         return 0;
     }
 
-    /** The bytes to write, of which the caller lets go. */
-    final ByteBuf bytes() {
-        boolean first = !sent;
-        sent = true;
+    /** Notes that its bytes are written. */
+    final void sending() {
+        sent++;
         if (meter != null && kind != null) {
-            meter.sent(frame.readableBytes());
+            meter.sent(size());
         }
-        if (first && repeatable) {
-            return frame.retainedDuplicate();
-        }
-        kept = false;
-        return frame;
     }
 
     /** How many bytes there are to write, as long as it has not ended. */
@@ -119,15 +113,15 @@ public abstract class Call {
 
     /** Whether its bytes may have left. */
     final boolean isSent() {
-        return sent;
+        return sent > 0;
     }
 
     /** Whether it may be sent once more. */
     final boolean mayRepeat() {
-        return kept;
+        return sent == 0 || (sent == 1 && repeatable);
     }
 
-    /** Its bytes, while it waits to be sent. They stay its own. */
+    /** Its bytes, until it ends. They stay its own. */
     final ByteBuf frame() {
         return frame;
     }
@@ -159,11 +153,12 @@ public abstract class Call {
     }
 
     /** The reply, which was read at this moment, in nanoseconds. */
-    final void answer(ByteBuf reply, boolean error, long nanoTime) {
+    final void answer(ByteBuf reply, long nanoTime) {
         end();
+        frame.release();
         if (meter != null && kind != null) {
 
-            meter.answered(kind, error, reply.readableBytes());
+            meter.answered(kind, RedisProtocol.isError(reply), reply.readableBytes());
             if (blocksNanos() == 0) {
                 meter.took(nanoTime - begun);
             }
@@ -176,7 +171,11 @@ public abstract class Call {
         if (meter != null && kind != null) {
             meter.failed(kind, failure.kind());
         }
-        failed(failure);
+        try {
+            failed(failure);
+        } finally {
+            frame.release();
+        }
     }
 
     private void end() {
@@ -186,10 +185,6 @@ public abstract class Call {
         over = true;
         if (onEnd != null) {
             onEnd.run();
-        }
-        if (kept) {
-            kept = false;
-            frame.release();
         }
     }
 }

@@ -1,69 +1,89 @@
 package dev.clockwise.router.node;
 
 import io.netty.buffer.ByteBuf;
-import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** What becomes of the calls of one connection: each is sent and answered, or fails with the right error. Used in one event loop. */
+/**
+ * The calls of one connection: each is sent in its order and answered, or fails with the right error. The queue outlives
+ * the channels that carry it. Used in one event loop.
+ */
 final class CallQueue implements PendingCalls.Listener {
     /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
     private static final int STUCK = 3;
 
-    private final NodeConnection connection;
     private final Dialer dialer;
-    private final NodeOptions options;
-    private final Versions versions;
+    private final long patience;
     private final NodeErrors errors;
+    private final ConnectionName name;
+    private final StaleWriteGuard guard;
     private final NodeMeter meter;
     private final PendingCalls calls;
-
-    /** Those of the server that the last channel has reached. */
-    private DoubtfulConnections doubtful;
-
-    /** Counts the large calls without a reply. A shared connection is never evicted. */
+    /** Counts the large calls without a reply. */
     private final Memory.Account account;
 
+    private final Runnable onExpiry;
     private long heldBytes;
+    private @Nullable NodeLink link;
+    /** Whether the link has passed its handshake, and whether it may carry writes then. */
+    private boolean serving;
 
-    CallQueue(NodeConnection connection, Dialer dialer, Versions versions) {
-        this.connection = connection;
+    private boolean writing;
+    private Cause cause = Cause.of("not connected yet");
+    /** The version that the name gets behind the calls that wait. */
+    private long nextName;
+
+    /** {@code onExpiry} runs after a waiting call has timed out. */
+    CallQueue(
+            NodeErrors errors,
+            Dialer dialer,
+            ConnectionName name,
+            StaleWriteGuard guard,
+            Memory.Account account,
+            Runnable onExpiry) {
+        this.errors = errors;
         this.dialer = dialer;
-        this.options = dialer.options();
-        this.versions = versions;
-        this.errors = new NodeErrors(connection.node(), NodeAddress.of(connection.node()));
-        this.meter = dialer.meters().of(connection.node().id());
+        this.patience = dialer.options().replyTimeout().toNanos();
+        this.name = name;
+        this.guard = guard;
+        this.account = account;
+        this.onExpiry = onExpiry;
+        this.meter = dialer.meters().of(errors.node().id());
         this.calls = new PendingCalls(dialer.loop(), this);
-        this.doubtful = dialer.doubtful(errors.address(), HandshakeContext.UNKNOWN_RUN);
-        this.account = dialer.memory().open(dialer.loop(), connection.isExclusive() ? connection::abort : null);
     }
 
     PendingCalls calls() {
         return calls;
     }
 
-    NodeErrors errors() {
-        return errors;
+    /** Why the last channel ended. */
+    Cause cause() {
+        return cause;
     }
 
-    DoubtfulConnections doubtful() {
-        return doubtful;
-    }
-
-    /** A new channel has reached the server of this run id. */
-    void reached(String runId) {
-        doubtful = dialer.doubtful(errors.address(), runId);
-    }
-
-    /** Notes when a call came, and under which version it was routed. */
-    void begin(Call call) {
-        long now = dialer.loop().ticker().nanoTime();
-        call.begin(meter, now);
-        call.deadline(now + options.replyTimeout().toNanos());
-        call.routedUnder(connection.version());
+    /** Sends a call, fails it, or lets it wait. Returns whether it waits. */
+    boolean add(Call call, boolean refused) {
+        long now = dialer.turn().nanoTime();
+        call.begin(meter, now, name.present());
+        call.deadline(now + patience);
+        if (refused) {
+            call.fail(errors.notSent(cause));
+        } else if (!findRoom(call)) {
+            call.fail(errors.noRoom(call.size()));
+        } else if (serving && link != null && !guard.mustWait()) {
+            send(link, call);
+        } else if (calls.waiting() >= dialer.options().waiting()) {
+            call.fail(errors.overloaded(calls.waiting()));
+        } else {
+            call.nameBefore(nextName);
+            calls.wait(call);
+            return true;
+        }
+        return false;
     }
 
     /** Counts the bytes of a large call until it ends. Returns false if there is no room. */
-    boolean findRoom(Call call) {
+    private boolean findRoom(Call call) {
         int size = call.size();
         if (size < Memory.STEP) {
             return true;
@@ -79,44 +99,67 @@ final class CallQueue implements PendingCalls.Listener {
         return true;
     }
 
-    void send(NodeLink link, Call call) {
+    private void send(NodeLink over, Call call) {
         calls.sent(call);
-        link.send(call);
+        over.send(call);
     }
 
     /** Sends a call of the router before the calls that wait. */
-    void sendAhead(NodeLink link, Call call) {
-        if (link.isOver()) {
-            call.fail(connection.notSent());
+    void sendAhead(NodeLink over, Call call) {
+        if (over.isOver()) {
+            call.fail(errors.notSent(cause));
             return;
         }
-        long patience = (connection.isReady() ? options.replyTimeout() : options.connectTimeout()).toNanos();
-        call.deadline(dialer.loop().ticker().nanoTime() + patience);
-        send(link, call);
+        long time = serving ? patience : dialer.options().connectTimeout().toNanos();
+        call.deadline(dialer.loop().ticker().nanoTime() + time);
+        send(over, call);
         calls.watchAnew();
     }
 
-    void sendWaiting(NodeLink link, ConnectionName name) {
-        while (calls.waiting() > 0 && !link.isOver()) {
+    /** A new channel begins its handshake. */
+    void attach(NodeLink opened) {
+        link = opened;
+    }
+
+    /** From now on calls are sent as they come. */
+    void beginServing(boolean mayWrite) {
+        serving = true;
+        writing = mayWrite;
+        cause = cause.kind() == Cause.Kind.BUSY ? Cause.of("it was busy") : cause;
+    }
+
+    void sendWaiting(NodeLink over) {
+        while (calls.waiting() > 0 && !over.isOver()) {
             Call call = Objects.requireNonNull(calls.nextWaiting());
             if (call.isAbandoned()) {
-                call.fail(connection.notSent());
+                call.fail(errors.notSent(cause));
                 continue;
             }
             if (name.isBelow(call.nameBefore())) {
-                sendAhead(link, name.change(call.nameBefore()));
+                sendAhead(over, name.change(call.nameBefore()));
             }
-            send(link, call);
+            send(over, call);
         }
         calls.watch();
     }
 
+    /** The name is to get the present version, behind all calls so far. */
+    void renameNext() {
+        nextName = name.present();
+    }
+
+    void renameIfDue() {
+        if (serving && link != null && calls.waiting() == 0 && name.isBelow(nextName)) {
+            sendAhead(link, name.change(nextName));
+        }
+    }
+
     /** The highest version that a name may have before the calls that wait. */
-    long oldestRoute() {
-        long present = connection.version();
+    long oldestRoute(Versions versions) {
+        long present = name.present();
         long oldest = present;
         for (Call call : calls.allWaiting()) {
-            if (call.routedUnder() < present && versions.stillGoesTo(connection.node(), call.frame())) {
+            if (call.routedUnder() < present && versions.stillGoesTo(errors.node(), call.frame())) {
                 call.routedUnder(present);
             }
             oldest = Math.min(oldest, call.routedUnder());
@@ -124,80 +167,73 @@ final class CallQueue implements PendingCalls.Listener {
         return oldest;
     }
 
-    /** Fails the waiting calls that may not pass a fence. Those of an exclusive connection belong together, so all fail. */
-    void dropRoutedBefore(long fence) {
-        if (oldestRoute() < fence) {
-            List<Call> stale = calls.takeWaiting(call -> connection.isExclusive() || call.routedUnder() < fence);
-            if (connection.isExclusive()) {
-                connection.abort();
-            }
-            stale.forEach(call -> call.fail(errors.stale()));
-        }
-    }
-
     /** Gives a reply to the oldest call. */
     void received(NodeLink from, ByteBuf reply) {
         Call call = calls.nextSent();
         if (call == null) {
             reply.release();
-            from.lose("it sent a reply that nobody asked for");
+            from.lose(Cause.of("it sent a reply that nobody asked for"));
         } else if (call.isOver()) {
             reply.release();
-            ConnectionId id = connection.id();
-            if (id != null && !calls.hasLate()) {
-                doubtful.remove(id);
+            if (!calls.hasLate()) {
+                guard.caughtUp();
             }
         } else {
             if (call.blocksNanos() > 0) {
                 calls.watchAnew(); // its timer would come too late for the next call
             }
-            call.answer(reply, connection.protocol().isError(reply), from.readAt());
+            call.answer(reply, from.readAt());
         }
     }
 
-    /** A write may still arrive over the present channel, though its client hears of a failure. */
-    void doubt() {
-        if (connection.mayWrite()) {
-            doubtful.add(connection.id());
+    /** The channel is gone. {@link #settle} must follow. */
+    void detach(Cause why) {
+        if (writing && calls.awaitsWrite()) {
+            guard.doubt();
         }
+        guard.channelEnded();
+        link = null;
+        serving = false;
+        writing = false;
+        cause = why;
     }
 
     /** Decides about all calls after the channel broke. With a second chance, reads and unsent calls wait for the next one. */
-    void settle(boolean secondChance, String cause) {
-        Failure unanswered = errors.unknown("was lost (" + cause + ") before it replied");
+    void settle(boolean secondChance) {
+        Failure unanswered = errors.unknown("was lost (" + cause.text() + ") before it replied");
         if (secondChance) {
             calls.keep(call -> call.fail(unanswered));
         } else {
-            calls.drop(call -> call.fail(unanswered), call -> call.fail(connection.notSent()));
+            calls.drop(call -> call.fail(unanswered), call -> call.fail(errors.notSent(cause)));
         }
     }
 
     @Override
     public void notSentInTime(Call call) {
-        call.fail(call.isSent() ? errors.unknown(NodeErrors.SILENT) : errors.unreached());
-        connection.endIfDone();
+        call.fail(call.isSent() ? errors.unknown(Cause.SILENT.text()) : errors.unreached());
+        onExpiry.run();
     }
 
     @Override
     public void notAnsweredInTime(Call call) {
-        if (!call.isRead()) {
-            doubt();
+        if (writing && !call.isRead()) {
+            guard.doubt();
         }
-        call.fail(errors.unknown(NodeErrors.SILENT));
+        call.fail(errors.unknown(Cause.SILENT.text()));
     }
 
     @Override
     public long late(long now, long since, int count) {
-        long patience = options.replyTimeout().toNanos();
-        NodeLink link = connection.link();
-        if (link == null) {
+        NodeLink present = link;
+        if (present == null) {
             return now + patience;
         }
-        boolean silent = now - link.readAt() >= patience;
-        boolean stuck = now - since >= STUCK * patience || count > options.waiting();
-        if (silent || stuck || !connection.isReady()) {
-            link.lose(NodeErrors.SILENT);
+        boolean silent = now - present.readAt() >= patience;
+        boolean stuck =
+                now - since >= STUCK * patience || count > dialer.options().waiting();
+        if (silent || stuck || !serving) {
+            present.lose(Cause.SILENT);
         }
-        return Math.max(link.readAt() + patience, now + 1);
+        return Math.max(present.readAt() + patience, now + 1);
     }
 }

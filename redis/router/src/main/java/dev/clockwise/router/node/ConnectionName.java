@@ -1,7 +1,7 @@
 package dev.clockwise.router.node;
 
-import io.netty.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * What a connection is called at its node. A version in the name is a promise to movers: each command behind it goes where
@@ -10,31 +10,45 @@ import java.util.concurrent.TimeUnit;
 final class ConnectionName {
     private static final long NONE = -1;
 
-    private final NodeConnection connection;
-    private final Dialer dialer;
-
-    /** The version that the node was informed last. */
+    private final String prefix;
+    private final LongSupplier present;
+    private final Runnable retryLater;
+    private Role role = Role.ROUTER;
     private long reported = NONE;
-
     /** The version under which a cut handshake was last tried again. */
     private long retried = NONE;
 
-    ConnectionName(NodeConnection connection, Dialer dialer) {
-        this.connection = connection;
-        this.dialer = dialer;
+    /** {@code retryLater} runs if the node is too busy to take a new name. */
+    ConnectionName(String prefix, LongSupplier present, Runnable retryLater) {
+        this.prefix = prefix;
+        this.present = present;
+        this.retryLater = retryLater;
+    }
+
+    Role role() {
+        return role;
+    }
+
+    void role(Role now) {
+        role = now;
+    }
+
+    /** The version under which calls are routed now. */
+    long present() {
+        return present.getAsLong();
     }
 
     /** The name with this version. The caller sends it. */
     String report(long version) {
-        if (connection.role() == Role.ONLOOKER) {
-            return dialer.options().name();
+        if (role == Role.ONLOOKER) {
+            return prefix;
         }
         reported = version;
-        return dialer.options().name() + ",version:" + version;
+        return prefix + ",version:" + version;
     }
 
-    /** The version that the node was informed last. */
-    long version() {
+    /** The version that was sent last. */
+    long reported() {
         return reported;
     }
 
@@ -43,21 +57,22 @@ final class ConnectionName {
         return reported != NONE && reported < version;
     }
 
-    /** Whether a mover may have killed the handshake for its name. It says so once for each version of the router. */
+    /** Whether a mover may have killed the handshake for its name. Returns true once for each version of the router. */
     boolean mayBeSealedOut() {
         long before = retried;
-        retried = connection.version();
+        retried = present();
         return reported != NONE && before < retried;
     }
 
-    /** The call that reports a new version. If the node is busy, a shared connection tries again later. */
+    /** The call that reports a new version. */
     Call change(long version) {
         long before = reported;
-        return connection.protocol().rename(report(version), () -> {
-            reported = Math.min(reported, before);
-            if (!connection.isExclusive()) {
-                Future<?> unused = dialer.loop().schedule(connection::rename, 1, TimeUnit.SECONDS);
+        Consumer<String> done = reply -> {
+            if (reply.startsWith("-BUSY ")) {
+                reported = Math.min(reported, before);
+                retryLater.run();
             }
-        });
+        };
+        return OwnCall.text(done, "CLIENT", "SETNAME", report(version));
     }
 }

@@ -1,7 +1,5 @@
 package dev.clockwise.router.node;
 
-import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.Revision;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,13 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
-import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Opens channels to nodes within one event loop. Used in that loop.
@@ -27,8 +19,6 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Dialer {
 
-    private static final int MOST_WARNINGS = 1000;
-
     private final EventLoop loop;
     private final LoopFlush flush;
     private final Environment environment;
@@ -36,29 +26,27 @@ public final class Dialer {
     private final NodeMeters meters = new NodeMeters();
 
     private final Killer killer = new Killer(this);
-    private final Shared shared;
-    private final Set<String> warnings = new HashSet<>();
+    private final Map<String, DoubtfulConnections> doubtful;
+    private final Handshake.Step lastStep;
 
     /**
-     * What the dialers of one router share.
+     * A dialer for one of the environment's loops.
      *
-     * @param source is asked when a node has no fence, or a newer one
-     * @param doubtful by the server's run id, so all addresses of a server share them; by host and port if it hides that
+     * @param doubtful a concurrent map that all dialers of a router share. Its key is a server's run id, or else its address
+     * @param lastStep ends each handshake
      */
-    public record Shared(TopologySource source, Map<String, DoubtfulConnections> doubtful) {
-        /** For a router that has no connection yet. */
-        public Shared(TopologySource source) {
-            this(source, new ConcurrentHashMap<>());
-        }
-    }
-
-    /** A dialer for one of the environment's loops. */
-    public Dialer(Environment environment, EventLoop loop, LoopFlush flush, NodeOptions options, Shared shared) {
+    public Dialer(
+            Environment environment,
+            EventLoop loop,
+            NodeOptions options,
+            Map<String, DoubtfulConnections> doubtful,
+            Handshake.Step lastStep) {
         this.environment = environment;
         this.loop = loop;
-        this.flush = flush;
+        this.flush = new LoopFlush(loop);
         this.options = options;
-        this.shared = shared;
+        this.doubtful = doubtful;
+        this.lastStep = lastStep;
     }
 
     /** How long to wait before the next connect, after so many failures in a row. */
@@ -67,33 +55,21 @@ public final class Dialer {
     }
 
     DoubtfulConnections doubtful(NodeAddress address, String runId) {
-        String server = runId.equals(HandshakeContext.UNKNOWN_RUN) ? address.toString() : runId;
-        return shared.doubtful().computeIfAbsent(server, absent -> new DoubtfulConnections(address.toString()));
+        String server = runId.equals(Handshake.UNKNOWN_RUN) ? address.toString() : runId;
+        return doubtful.computeIfAbsent(server, absent -> new DoubtfulConnections(address.toString()));
     }
 
     Killer killer() {
         return killer;
     }
 
-    /** The version in the store. It completes in this loop, and fails if the store stays silent. */
-    CompletableFuture<Long> storedVersion() {
-        CompletableFuture<Long> version =
-                shared.source().readNewest().toCompletableFuture().thenApply(Revision::version);
-        Duration patience = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
-        Future<?> timer = loop.schedule(() -> version.cancel(false), patience.toNanos(), TimeUnit.NANOSECONDS);
-        return version.whenCompleteAsync((found, problem) -> timer.cancel(false), loop);
+    Handshake.Step lastStep() {
+        return lastStep;
     }
 
-    boolean hasRemoteStore() {
-        return shared.source().isRemote();
-    }
-
-    /** Whether this loop has not given this warning lately. */
-    boolean isNews(String warning) {
-        if (warnings.size() == MOST_WARNINGS) {
-            warnings.clear();
-        }
-        return warnings.add(warning);
+    /** The present turn of the loop. */
+    public LoopFlush turn() {
+        return flush;
     }
 
     EventLoop loop() {
@@ -118,7 +94,7 @@ public final class Dialer {
      *
      * @param forClient whether it needs one of the {@link Descriptors} of clients
      */
-    void dial(NodeAddress address, NodeProtocol protocol, NodeLink.Listener listener, boolean forClient) {
+    void dial(NodeAddress address, RedisProtocol protocol, NodeLink.Listener listener, boolean forClient) {
         NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory(), loop.ticker());
         // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
         // that socket's events, which this turn of the loop still holds.
@@ -127,14 +103,14 @@ public final class Dialer {
 
     private void connect(NodeAddress address, NodeLink link, boolean forClient) {
         if (forClient && !environment.descriptors().takeForConnection()) {
-            link.lose(Descriptors.NONE_LEFT);
+            link.lose(Cause.of(Descriptors.NONE_LEFT));
             return;
         }
         ChannelFuture connecting = environment.connect(
                 loop, address, options.connectTimeout(), address.tls() ? new Secured(address, link) : link);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                link.lose(NodeLink.words(done.cause()));
+                link.lose(Cause.of(NodeLink.words(done.cause())));
             }
             if (forClient) {
                 Future<?> over = done.isSuccess() ? connecting.channel().closeFuture() : done;
@@ -172,7 +148,7 @@ public final class Dialer {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            // The link is informed below.
+            // The link begins after the handshake.
         }
 
         @Override
@@ -182,7 +158,7 @@ public final class Dialer {
                     context.pipeline().replace(this, "link", link);
                     link.begin();
                 } else {
-                    link.lose("TLS with it failed: " + NodeLink.words(handshake.cause()));
+                    link.lose(NodeLink.tlsFailure(handshake.cause()));
                     Future<?> unused = context.close();
                 }
             }
@@ -190,12 +166,12 @@ public final class Dialer {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            link.lose("it closed the connection during the TLS handshake");
+            link.lose(Cause.of("it closed the connection during the TLS handshake"));
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-            link.lose("TLS with it failed: " + NodeLink.words(thrown));
+            link.lose(NodeLink.tlsFailure(thrown));
             Future<?> unused = context.close();
         }
     }

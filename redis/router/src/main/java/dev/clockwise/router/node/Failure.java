@@ -14,6 +14,8 @@ public record Failure(Kind kind, String text) {
     public enum Kind {
         /** It was never sent, because the node cannot be reached. */
         DOWN("NODEDOWN"),
+        /** It was never sent, because its time was over before the node was reached. */
+        UNREACHED("NODEDOWN"),
         /** It was never sent, because the node runs a script. */
         BUSY("BUSY"),
         /** It was never sent, because too many calls wait. */

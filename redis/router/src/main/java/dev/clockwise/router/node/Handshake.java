@@ -1,164 +1,169 @@
 package dev.clockwise.router.node;
 
-import io.netty.util.concurrent.Future;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the handshake of a new channel, and checks the node's fencing version. Used in one event loop. */
-final class Handshake implements HandshakeContext {
-    /** How often a router behind a fence looks whether its new table is there. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+/**
+ * The first calls of a channel: login, protocol, name and identity, and then one more {@link Step}. Used in one event loop.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public final class Handshake {
+    /** The run id of a server that does not report it. */
+    public static final String UNKNOWN_RUN = "unknown";
 
-    private final NodeConnection connection;
-    private final CallQueue queue;
-    private final NodeLink link;
+    private static final Pattern CLIENT_INFO = Pattern.compile("\\bid=([0-9]{1,18}) addr=(\\S+) ");
+    private static final Pattern RUN_ID = Pattern.compile("\\brun_id:(\\S{1,64})");
+
+    /** Decides whether a channel may serve. Its calls follow those of the login. */
+    public interface Step {
+        /** Accepts each channel whose login has passed. */
+        Step NONE = handshake -> handshake.ask(reply -> handshake.accept(), "PING");
+
+        /** Ends the handshake, now or later, by {@link Handshake#accept} or one of its siblings. */
+        void run(Handshake handshake);
+
+        /** Runs with the health checks of a channel that serves. */
+        default CompletableFuture<?> maintain(Handshake handshake) {
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    sealed interface Result {}
+
+    record Accepted() implements Result {}
+
+    record Refused(Cause cause) implements Result {}
+
+    /** The name's version is below the least that the server accepts, but the router has that version by now. */
+    record Outdated(long least) implements Result {}
+
+    private final NodeAddress address;
     private final ConnectionName name;
-    private final Dialer dialer;
-
+    private final Consumer<Call> channel;
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
     private @Nullable ConnectionId id;
     private String runId = UNKNOWN_RUN;
-    private CompletableFuture<?> keeping = CompletableFuture.completedFuture(null);
 
-    Handshake(NodeConnection connection, CallQueue queue, NodeLink link, ConnectionName name, Dialer dialer) {
-        this.connection = connection;
-        this.queue = queue;
-        this.link = link;
+    Handshake(NodeAddress address, ConnectionName name, Consumer<Call> channel) {
+        this.address = address;
         this.name = name;
-        this.dialer = dialer;
+        this.channel = channel;
     }
 
-    @Override
-    public String name() {
-        return name.report(queue.oldestRoute());
-    }
-
-    @Override
-    public long version() {
-        return connection.version();
-    }
-
-    @Override
-    public void fencedAt(long fence) {
-        if (link.isOver()) {
-            return;
+    /** Sends all calls at once. The channel's name gets {@code version}. */
+    CompletableFuture<Result> run(RedisProtocol protocol, long version, Step last) {
+        String password = address.password();
+        if (password != null) {
+            ask(this::refuseIfError, "AUTH", Objects.requireNonNullElse(address.user(), "default"), password);
         }
-        if (fence <= name.version()) {
-            accepted();
-        } else if (fence <= connection.version()) {
-            enterAgain(fence);
-        } else if (role() == Role.MOVER) {
-            refused("it is fenced at version " + fence + ", and this command works under version " + name.version()
-                    + ": the topology has changed");
-        } else {
-            readDocument(fence);
+        if (protocol == RedisProtocol.CONTROL) {
+            Step.NONE.run(this);
+            return result;
         }
+        if (protocol == RedisProtocol.RESP3) {
+            ask(this::refuseIfError, "HELLO", "3");
+        }
+        ask(this::endIfBusy, "CLIENT", "SETNAME", name.report(version));
+        ask(this::noteRun, "INFO", "server");
+        ask(this::identify, "CLIENT", "INFO");
+        last.run(this);
+        return result;
     }
 
-    /** A mover may be about to kill this channel for its old name. So the new name gets a new channel. */
-    private void enterAgain(long fence) {
-        queue.dropRoutedBefore(fence);
-        if (!link.isOver()) {
-            connection.beginAgain(link);
+    private void ask(Consumer<String> then, String... words) {
+        send(OwnCall.text(then, words));
+    }
+
+    private void refuseIfError(String reply) {
+        if (reply.startsWith("-")) {
+            // A server that is no Redis may repeat what it was sent.
+            String password = address.password();
+            String text = reply.substring(1);
+            refuse(Failure.shown(password == null ? text : text.replace(password, "(the password)")));
         }
     }
 
-    private void readDocument(long fence) {
-        CompletableFuture<?> unused = storedVersion().whenComplete((stored, problem) -> {
-            if (problem == null && stored < fence) {
-                refused("it is fenced at version " + fence + ", and the source has version " + stored
-                        + " only: publish the newest topology there with version " + fence + " or more;"
-                        + " only if no keys were moved, send DEL clockwise:fence to the server itself");
-            } else {
-                long patience =
-                        problem == null ? 2 * dialer.options().connectTimeout().toNanos() : 0;
-                awaitTable(fence, dialer.loop().ticker().nanoTime() + patience);
-            }
-        });
-    }
-
-    private void awaitTable(long fence, long deadline) {
-        if (link.isOver() || fence <= connection.version()) {
-            fencedAt(fence);
-        } else if (dialer.loop().ticker().nanoTime() - deadline < 0) {
-            Future<?> unused =
-                    dialer.loop().schedule(() -> awaitTable(fence, deadline), LOOK_NANOS, TimeUnit.NANOSECONDS);
-        } else {
-            refused("it is fenced at version " + fence + ", and this router knows version " + connection.version()
-                    + " only: it waits until it has the newer topology");
+    private void endIfBusy(String reply) {
+        if (reply.startsWith("-BUSY ")) {
+            busy();
         }
     }
 
-    void keepFence() {
-        if (keeping.isDone()) {
-            keeping = connection.protocol().keepFence(this);
-        }
+    private void noteRun(String reply) {
+        endIfBusy(reply);
+        Matcher line = RUN_ID.matcher(reply);
+        runId = line.find() ? line.group(1) : runId;
     }
 
-    @Override
-    public NodeAddress address() {
-        return queue.errors().address();
+    private void identify(String reply) {
+        endIfBusy(reply);
+        Matcher line = CLIENT_INFO.matcher(reply);
+        id = line.find() ? new ConnectionId(Long.parseLong(line.group(1)), line.group(2), runId) : null;
     }
 
-    @Override
-    public Role role() {
-        return connection.role();
+    /** The channel may serve. */
+    public void accept() {
+        result.complete(new Accepted());
     }
 
-    @Override
-    public CompletableFuture<Long> storedVersion() {
-        return dialer.storedVersion();
+    /** The channel may not serve. */
+    public void refuse(String why) {
+        result.complete(new Refused(Cause.of(why)));
     }
 
-    @Override
-    public boolean hasRemoteStore() {
-        return dialer.hasRemoteStore();
+    /** The node runs a script, so the handshake begins again later. */
+    public void busy() {
+        result.complete(new Refused(Cause.BUSY));
     }
 
-    @Override
-    public boolean isNews(String warning) {
-        return dialer.isNews(address() + " " + warning);
+    /** A new channel is to be opened, with at least this version in its name. */
+    public void restart(long version) {
+        result.complete(new Outdated(version));
     }
 
-    @Override
+    /** Whether it has a result, or has lost its channel. */
+    public boolean isOver() {
+        return result.isDone();
+    }
+
+    /** Sends a call before all that wait. */
     public void send(Call call) {
-        queue.sendAhead(link, call);
+        channel.accept(call);
     }
 
-    @Override
-    public void identified(ConnectionId known) {
-        id = known;
+    /** Where the node is. */
+    public NodeAddress address() {
+        return address;
+    }
+
+    /** Who speaks. */
+    public Role role() {
+        return name.role();
+    }
+
+    /** The version in the channel's name. */
+    public long namedVersion() {
+        return name.reported();
+    }
+
+    /** The version that the process has for this node now. */
+    public long version() {
+        return name.present();
+    }
+
+    /** The server has this id until it is restarted. */
+    public String runId() {
+        return runId;
     }
 
     @Nullable
     ConnectionId id() {
         return id;
-    }
-
-    @Override
-    public void runsAs(String known) {
-        runId = known;
-    }
-
-    @Override
-    public String runId() {
-        return runId;
-    }
-
-    @Override
-    public void accepted() {
-        if (!link.isOver()) {
-            connection.accepted(link);
-        }
-    }
-
-    @Override
-    public void busy() {
-        link.lose(NodeProtocol.RUNS_SCRIPT);
-    }
-
-    @Override
-    public void refused(String why) {
-        link.lose(why);
     }
 }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What of one event loop is to be flushed once that has read all that had arrived. Used in that loop.
+ * One turn of an event loop: it reads all that has arrived, and then flushes. Used in that loop.
  *
  * @hidden internal
  */
@@ -15,9 +15,9 @@ public final class LoopFlush implements Runnable {
     private final EventLoop loop;
     private final List<Outgoing> dirty = new ArrayList<>();
     private boolean scheduled;
+    private long begun;
 
-    /** Nothing yet, of an event loop. */
-    public LoopFlush(EventLoop loop) {
+    LoopFlush(EventLoop loop) {
         this.loop = loop;
     }
 
@@ -27,8 +27,19 @@ public final class LoopFlush implements Runnable {
 
     void add(Outgoing outgoing) {
         dirty.add(outgoing);
+        begin();
+    }
+
+    /** When this turn first had something to send, in nanoseconds. So the clock is not read for each command. */
+    long nanoTime() {
+        begin();
+        return begun;
+    }
+
+    private void begin() {
         if (!scheduled) {
             scheduled = true;
+            begun = loop.ticker().nanoTime();
             loop.execute(this);
         }
     }

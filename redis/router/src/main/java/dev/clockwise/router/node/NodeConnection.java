@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that was not sent waits for the connection until its time is over. One that may have left gets no second
  * chance when the connection breaks, unless it {@linkplain Call#mayRepeat() may be repeated}.
  *
- * <p>This class keeps the state. A new channel passes the {@link Handshake}, then the {@link StaleWriteGuard}, and then carries the
- * {@link CallQueue}. Used in one event loop.
+ * <p>This class is the lifecycle. A new channel passes the {@link Handshake}, then the {@link StaleWriteGuard}, and then
+ * carries the {@link CallQueue}. Used in one event loop.
  *
  * @hidden internal
  */
@@ -34,7 +34,7 @@ public final class NodeConnection {
     private enum State {
         /** Not connected, and free to connect. */
         IDLE,
-        /** On the way to the node, or handshake it. */
+        /** Connecting, or in the handshake. */
         CONNECTING,
         /** Calls are sent as they come. */
         READY,
@@ -45,7 +45,7 @@ public final class NodeConnection {
     }
 
     private final Node node;
-    private final NodeProtocol protocol;
+    private final RedisProtocol protocol;
     private final Dialer dialer;
     private final Versions versions;
     private final NodeObserver observer;
@@ -55,29 +55,27 @@ public final class NodeConnection {
 
     private final CallQueue queue;
     private final PendingCalls calls;
-    private final StaleWriteGuard kills;
+    private final NodeErrors errors;
+    private final StaleWriteGuard guard;
     private final ConnectionName name;
     private final List<Runnable> onWritable = new ArrayList<>();
     private final List<Runnable> onSettled = new ArrayList<>();
 
     private State state = State.IDLE;
-    private Role role = Role.ROUTER;
+
     private @Nullable PushListener pushes;
     private @Nullable NodeLink link;
     private @Nullable Handshake handshake;
     private @Nullable Future<?> reconnect;
-    private String cause = "not connected yet";
+    private CompletableFuture<?> maintaining = CompletableFuture.completedFuture(null);
     private int failures;
     private boolean down;
     private boolean closing;
     private boolean forClient;
 
-    /** The version that the name gets behind the calls that wait. */
-    private long nextName;
-
     private NodeConnection(
             Node node,
-            NodeProtocol protocol,
+            RedisProtocol protocol,
             Dialer dialer,
             Versions versions,
             NodeObserver observer,
@@ -88,15 +86,18 @@ public final class NodeConnection {
         this.versions = versions;
         this.observer = observer;
         this.killer = killer;
-        this.queue = new CallQueue(this, dialer, versions);
+        this.errors = new NodeErrors(node, NodeAddress.of(node));
+        this.name = new ConnectionName(dialer.options().name(), () -> versions.present(node), this::renameLater);
+        this.guard = new StaleWriteGuard(node, dialer, protocol, killer != null);
+        // A shared connection is never evicted.
+        Memory.Account account = dialer.memory().open(dialer.loop(), killer != null ? this::abort : null);
+        this.queue = new CallQueue(errors, dialer, name, guard, account, this::endIfDone);
         this.calls = queue.calls();
-        this.kills = new StaleWriteGuard(this, queue, dialer);
-        this.name = new ConnectionName(this, dialer);
     }
 
     /** A connection for many clients, which is not there yet. The observer hears whether the node can be reached. */
     public static NodeConnection shared(
-            Node node, NodeProtocol protocol, Dialer dialer, Versions versions, NodeObserver observer) {
+            Node node, RedisProtocol protocol, Dialer dialer, Versions versions, NodeObserver observer) {
         return new NodeConnection(node, protocol, dialer, versions, observer, null);
     }
 
@@ -106,19 +107,19 @@ public final class NodeConnection {
      * @param killer ends it at the node, if it breaks with calls unanswered
      */
     public static NodeConnection exclusive(
-            Node node, NodeProtocol protocol, Dialer dialer, Versions versions, Consumer<ConnectionId> killer) {
+            Node node, RedisProtocol protocol, Dialer dialer, Versions versions, Consumer<ConnectionId> killer) {
         return new NodeConnection(node, protocol, dialer, versions, new NodeObserver() {}, killer);
     }
 
     /** An exclusive connection that is refused if the node's fence is above the mover's own version. */
-    public static NodeConnection mover(Node node, NodeProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
+    public static NodeConnection mover(Node node, RedisProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
         NodeConnection connection = exclusive(node, protocol, dialer, any -> ownVersion.getAsLong(), id -> {});
-        connection.role = Role.MOVER;
+        connection.name.role(Role.MOVER);
         return connection;
     }
 
     /** The protocol that it was opened with. */
-    public NodeProtocol protocol() {
+    public RedisProtocol protocol() {
         return protocol;
     }
 
@@ -127,25 +128,20 @@ public final class NodeConnection {
         return handshake == null ? null : handshake.id();
     }
 
-    /** The run id of the server; {@link HandshakeContext#UNKNOWN_RUN} while it is not connected, or if the server does not report. */
+    /** The run id of the server; {@link Handshake#UNKNOWN_RUN} while it is not connected, or if the server does not report. */
     public String runId() {
-        return handshake == null ? HandshakeContext.UNKNOWN_RUN : handshake.runId();
-    }
-
-    /** Reads the version from the store itself, now. It completes in this event loop. */
-    public CompletableFuture<Long> storedVersion() {
-        return dialer.storedVersion();
+        return handshake == null ? Handshake.UNKNOWN_RUN : handshake.runId();
     }
 
     /** From now on somebody hears what the node sends that is no reply; before, that was passed over. */
     public void listen(PushListener listener) {
         pushes = listener;
-        role = role == Role.MOVER ? role : Role.ONLOOKER;
+        name.role(name.role() == Role.MOVER ? Role.MOVER : Role.ONLOOKER);
     }
 
     /** Lets this new connection pass every fence. It must never write a key, or read one for a client. */
     public NodeConnection onlooker() {
-        role = Role.ONLOOKER;
+        name.role(Role.ONLOOKER);
         return this;
     }
 
@@ -186,7 +182,7 @@ public final class NodeConnection {
                 node.id(),
                 protocol.version(),
                 state.name().toLowerCase(Locale.ROOT),
-                cause,
+                cause().text(),
                 calls.waiting(),
                 calls.unanswered());
     }
@@ -217,7 +213,7 @@ public final class NodeConnection {
      * waits for the connection.
      */
     public boolean isWritable() {
-        if (state == State.CONNECTING || kills.isWaiting()) {
+        if (state == State.CONNECTING || guard.isWaiting()) {
             return calls.waitingBytes() < MUCH_WAITING;
         }
         return link == null || link.isWritable();
@@ -230,20 +226,9 @@ public final class NodeConnection {
 
     /** Sends a call, or lets it wait for the connection, or lets it fail where the node is down. */
     public void send(Call call) {
-        queue.begin(call);
-        if (closing || down) {
-            call.fail(notSent());
-        } else if (!queue.findRoom(call)) {
-            call.fail(queue.errors().noRoom(call.size()));
-        } else if (state == State.READY && link != null && !kills.mustWait()) {
-            queue.send(link, call);
-        } else if (calls.waiting() >= dialer.options().waiting()) {
-            call.fail(queue.errors().overloaded(calls.waiting()));
-        } else {
-            call.nameBefore(nextName);
-            calls.wait(call);
+        if (queue.add(call, closing || down)) {
             if (state == State.READY && link != null) {
-                kills.serveWhenSafe(link);
+                serveWhenSafe(link);
             } else {
                 connect();
             }
@@ -252,46 +237,40 @@ public final class NodeConnection {
 
     /** Puts the present version into the connection's name, behind all calls so far, sent or not. Not within a transaction. */
     public void rename() {
-        nextName = version();
+        queue.renameNext();
         renameIfDue();
     }
 
-    void renameIfDue() {
-        if (state == State.READY && link != null && !closing && calls.waiting() == 0 && name.isBelow(nextName)) {
-            queue.sendAhead(link, name.change(nextName));
+    private void renameIfDue() {
+        if (!closing) {
+            queue.renameIfDue();
         }
     }
 
-    /** Writes the node's fence again if it is lost, so that new connections need no store. */
-    public void keepFence() {
-        if (state == State.READY && handshake != null) {
-            handshake.keepFence();
+    private void renameLater() {
+        if (!isExclusive()) {
+            Future<?> unused = dialer.loop().schedule(this::rename, 1, TimeUnit.SECONDS);
         }
     }
 
-    long version() {
-        return versions.present(node);
+    /** Lets the last step of the handshake {@linkplain Handshake.Step#maintain maintain} what it keeps at the node. */
+    public void maintain() {
+        if (state == State.READY && handshake != null && maintaining.isDone()) {
+            maintaining = dialer.lastStep().maintain(handshake);
+        }
     }
 
-    Role role() {
-        return role;
+    /** The step that ends its handshakes. */
+    public Handshake.Step lastStep() {
+        return dialer.lastStep();
     }
 
-    boolean isExclusive() {
+    Cause cause() {
+        return queue.cause();
+    }
+
+    private boolean isExclusive() {
         return killer != null;
-    }
-
-    boolean mayWrite() {
-        return state == State.READY && role != Role.ONLOOKER && protocol != protocol.control();
-    }
-
-    @Nullable
-    NodeLink link() {
-        return link;
-    }
-
-    Failure notSent() {
-        return queue.errors().notSent(cause);
     }
 
     private void open() {
@@ -300,7 +279,7 @@ public final class NodeConnection {
             reconnect = null;
         }
         state = State.CONNECTING;
-        dialer.dial(queue.errors().address(), protocol, new Events(), forClient);
+        dialer.dial(errors.address(), protocol, new Events(), forClient);
     }
 
     /** What happens to the channel to the node. */
@@ -313,8 +292,11 @@ public final class NodeConnection {
                 return;
             }
             link = opened;
-            handshake = new Handshake(NodeConnection.this, queue, opened, name, dialer);
-            protocol.startHandshake(handshake);
+            queue.attach(opened);
+            Handshake begun = new Handshake(errors.address(), name, call -> queue.sendAhead(opened, call));
+            handshake = begun;
+            CompletableFuture<?> unused = begun.run(protocol, queue.oldestRoute(versions), dialer.lastStep())
+                    .thenAccept(result -> afterHandshake(opened, begun, result));
         }
 
         @Override
@@ -338,77 +320,124 @@ public final class NodeConnection {
         }
 
         @Override
-        public void lost(NodeLink gone, String why) {
+        public void lost(NodeLink gone, Cause why) {
             NodeConnection.this.lost(gone, why);
         }
     }
 
-    /** Replaces a channel that is still handshake. No call has left over it, so nobody hears of that. */
-    void beginAgain(NodeLink old) {
+    private void afterHandshake(NodeLink opened, Handshake done, Handshake.Result result) {
+        if (opened.isOver()) {
+            return;
+        }
+        if (result instanceof Handshake.Refused refused) {
+            opened.lose(refused.cause());
+        } else if (result instanceof Handshake.Outdated outdated) {
+            failRoutedBefore(outdated.least());
+            if (!opened.isOver()) {
+                beginAgain(opened); // a mover may be about to kill this channel for its old name
+            }
+        } else {
+            guard.accepted(done);
+            serveWhenSafe(opened);
+        }
+    }
+
+    /** The waiting calls of an exclusive connection belong together, so all fail if one does. */
+    private void failRoutedBefore(long version) {
+        if (queue.oldestRoute(versions) < version) {
+            List<Call> stale = calls.takeWaiting(call -> isExclusive() || call.routedUnder() < version);
+            if (isExclusive()) {
+                abort();
+            }
+            stale.forEach(call -> call.fail(errors.stale()));
+        }
+    }
+
+    /** Replaces a channel during its handshake. No call has left over it, so nobody hears of that. */
+    private void beginAgain(NodeLink old) {
         old.close();
-        link = null;
-        handshake = null;
-        queue.settle(true, cause);
+        detach(cause());
+        queue.settle(true);
         open();
     }
 
-    /** The channel has passed the fence. */
-    void accepted(NodeLink opened) {
-        queue.reached(runId());
-        kills.serveWhenSafe(opened);
+    private void detach(Cause why) {
+        queue.detach(why);
+        link = null;
+        if (handshake != null) {
+            handshake.refuse(why.text());
+            handshake = null;
+        }
     }
 
-    /** Nothing holds the channel up any more. */
-    void serve(NodeLink opened) {
+    /** Sends the calls that wait, as soon as no late write of another connection can follow them. */
+    private void serveWhenSafe(NodeLink opened) {
+        if (!guard.mustWait()) {
+            serve(opened);
+            return;
+        }
+        guard.killOthers(opened, call -> queue.sendAhead(opened, call), problem -> {
+            if (problem == null || !guard.mustWait()) {
+                serveWhenSafe(opened);
+            } else if (isExclusive() || calls.unanswered() == 0) {
+                opened.lose(problem);
+            } else {
+                // The channel stays for the replies that are still to come.
+                calls.takeWaiting(call -> true).forEach(call -> call.fail(errors.notSent(problem)));
+                renameIfDue();
+                resume();
+            }
+        });
+    }
+
+    private void serve(NodeLink opened) {
         if (state != State.READY) {
             state = State.READY;
             down = false;
-            cause = cause.equals(NodeProtocol.RUNS_SCRIPT) ? "it was busy" : cause;
             failures = 0;
-            nextName = isExclusive() ? nextName : version();
+            queue.beginServing(name.role() != Role.ONLOOKER && protocol != RedisProtocol.CONTROL);
+            if (!isExclusive()) {
+                queue.renameNext();
+            }
             observer.connected(node);
         }
-        queue.sendWaiting(opened, name);
+        queue.sendWaiting(opened);
         renameIfDue();
         resume();
         run(onSettled);
         endIfDone();
     }
 
-    /** The channel broke, or was not to be had. */
-    private void lost(NodeLink gone, String why) {
-        if (state == State.CONNECTING && gone.isCut() && role == Role.ROUTER && name.mayBeSealedOut()) {
+    /** The channel broke, or could not be opened. */
+    private void lost(NodeLink gone, Cause why) {
+        if (state == State.CONNECTING
+                && why.kind() == Cause.Kind.CUT
+                && name.role() == Role.ROUTER
+                && name.mayBeSealedOut()) {
             beginAgain(gone);
             return;
         }
         closing |= isExclusive();
-        if (link == gone) {
-            link = null;
-        }
-        if (calls.awaitsWrite()) {
-            queue.doubt();
-        }
         boolean served = state == State.READY;
         ConnectionId unsure = served && calls.unanswered() > 0 ? id() : null;
-        handshake = null;
+        detach(why);
         state = closing ? State.CLOSED : served ? State.IDLE : State.DOWN;
         down = state == State.DOWN;
-        cause = why;
-        boolean busy = why.equals(NodeProtocol.RUNS_SCRIPT);
         if (unsure != null && killer != null) {
             killer.accept(unsure);
         }
         if (!closing) {
+            boolean busy = why.kind() == Cause.Kind.BUSY;
             failures = busy ? 1 : failures + 1;
             if (busy) {
                 observer.busy(node);
             } else if (served) {
-                observer.broke(node, why);
+                observer.broke(node, why.text());
             } else {
-                observer.refused(node, why);
+                observer.refused(node, why.text());
             }
         }
-        queue.settle(served && !closing, cause);
+        queue.settle(served && !closing);
         resume();
         run(onSettled);
         switch (state) {
@@ -418,20 +447,20 @@ public final class NodeConnection {
         }
         calls.watchAnew();
         if (state == State.CLOSED && pushes != null) {
-            pushes.over(why);
+            pushes.over(why.text());
         }
     }
 
     /** Ends a broken channel at the node now. Nothing waits for the answer. If none comes, that channel is doubtful. */
     public void kill(ConnectionId id) {
-        send(protocol.kill(id, dead -> {
+        send(Killer.call(id, dead -> {
             if (!dead && (state != State.READY || calls.hasLate())) {
-                dialer.doubtful(NodeAddress.of(node), id.runId()).add(id);
+                dialer.doubtful(errors.address(), id.runId()).add(id);
             }
         }));
     }
 
-    void endIfDone() {
+    private void endIfDone() {
         if (closing && state != State.CLOSED && pending() == 0) {
             end();
         }
@@ -449,7 +478,7 @@ public final class NodeConnection {
                         TimeUnit.NANOSECONDS);
     }
 
-    void resume() {
+    private void resume() {
         run(onWritable);
     }
 
@@ -480,10 +509,10 @@ public final class NodeConnection {
 
     private void end() {
         if (link != null) {
-            link.lose("the router ended the connection");
+            link.lose(Cause.of("the router ended the connection"));
         } else {
             state = State.CLOSED;
-            queue.settle(false, cause);
+            queue.settle(false);
             resume();
             run(onSettled);
             calls.watchAnew();
@@ -492,6 +521,6 @@ public final class NodeConnection {
 
     @Override
     public String toString() {
-        return queue.errors() + ", " + state;
+        return errors + ", " + state;
     }
 }

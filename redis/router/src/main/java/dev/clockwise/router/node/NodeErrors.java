@@ -3,18 +3,21 @@ package dev.clockwise.router.node;
 import dev.clockwise.Node;
 
 /**
- * What clients are informed of calls that fail at a node. Immutable.
+ * The errors of calls that fail at a node. Immutable.
  *
  * @param node the node
  * @param address where it is
  */
 record NodeErrors(Node node, NodeAddress address) {
 
-    static final String SILENT = "did not reply in time";
-
     /** It takes no call, for this reason. */
-    Failure notSent(String cause) {
-        return cause.equals(NodeProtocol.RUNS_SCRIPT) ? busy() : down(cause);
+    Failure notSent(Cause cause) {
+        return cause.kind() == Cause.Kind.BUSY
+                ? new Failure(
+                        Failure.Kind.BUSY,
+                        this
+                                + " is busy running a script: nothing was sent; wait, or send SCRIPT KILL or FUNCTION KILL")
+                : new Failure(Failure.Kind.DOWN, this + " is down (" + cause.text() + "): nothing was sent");
     }
 
     /** The call's route is older than the node's fence. */
@@ -24,21 +27,9 @@ record NodeErrors(Node node, NodeAddress address) {
                 "the topology changed while this command waited for " + this + ": nothing was done; send it again");
     }
 
-    /** It cannot be reached, for this reason. */
-    Failure down(String cause) {
-        return new Failure(Failure.Kind.DOWN, this + " is down (" + cause + "): nothing was sent");
-    }
-
-    /** It runs a script. */
-    Failure busy() {
-        return new Failure(
-                Failure.Kind.BUSY,
-                this + " is busy running a script: nothing was sent; wait, or send SCRIPT KILL or FUNCTION KILL");
-    }
-
     /** It was not reached before the call's time was over. */
     Failure unreached() {
-        return new Failure(Failure.Kind.DOWN, this + " was not reached in time: nothing was sent");
+        return new Failure(Failure.Kind.UNREACHED, this + " was not reached in time: nothing was sent");
     }
 
     /** So many calls wait for it, and no more may. */

@@ -2,6 +2,7 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
+import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -41,7 +42,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         void writable();
 
         /** It broke, or was not to be had, for this reason. Called at most once, and not after {@link #close}. */
-        void lost(NodeLink link, String why);
+        void lost(NodeLink link, Cause why);
     }
 
     private static final String REFUSED = "Connection refused";
@@ -51,7 +52,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private final Listener listener;
     private final LoopFlush flush;
-    private final NodeProtocol.Replies reader;
+    private final RedisProtocol protocol;
+    private final ReplyReader reader;
+    private final EndMarks marks;
     private final Ticker clock;
     private final int mostBytes;
     private @Nullable Channel channel;
@@ -64,15 +67,17 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private byte @Nullable [] skipping;
 
     private boolean over;
-    private boolean cut;
+
     private long readAt;
     private long calls;
 
-    NodeLink(Listener listener, LoopFlush flush, NodeProtocol protocol, Limits limits, Memory memory, Ticker clock) {
+    NodeLink(Listener listener, LoopFlush flush, RedisProtocol protocol, Limits limits, Memory memory, Ticker clock) {
         this.memory = memory;
         this.listener = listener;
         this.flush = flush;
-        this.reader = protocol.replies(limits.withFrameBytes(Integer.MAX_VALUE));
+        this.protocol = protocol;
+        this.reader = new ReplyReader(limits.withFrameBytes(Integer.MAX_VALUE));
+        this.marks = new EndMarks(reader);
         this.account = memory.open(flush.loop(), this::skip);
         this.clock = clock;
         this.mostBytes = Math.min(limits.frameBytes(), memory.largestReply());
@@ -81,19 +86,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Writes a call, and its end mark if it needs one. */
     void send(Call call) {
-        calls++;
-        write(call.bytes());
-        if (call.isMarked()) {
-            write(reader.mark(calls));
-        }
-    }
-
-    /** Writes bytes, which this owns from now on. */
-    private void write(ByteBuf bytes) {
-        if (outgoing == null || over) {
-            bytes.release();
-        } else {
-            outgoing.add(bytes);
+        call.sending();
+        if (outgoing != null && !over) {
+            calls++;
+            outgoing.write(call.frame());
+            if (call.isMarked()) {
+                outgoing.add(marks.mark(calls));
+            }
         }
     }
 
@@ -107,7 +106,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Whether the node takes what is written. */
     boolean isWritable() {
-        return channel == null || channel.isWritable();
+        return outgoing == null || outgoing.isWritable();
     }
 
     /** Whether it has ended. */
@@ -115,12 +114,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return over;
     }
 
-    /** Whether the node ended it after it was connected. */
-    boolean isCut() {
-        return cut;
-    }
-
-    /** Ends it; nothing is notified of it any more. */
+    /** Ends it. The listener hears no more. */
     void close() {
         over = true;
         if (outgoing != null) {
@@ -131,8 +125,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Ends it for a reason, which the listener is informed, unless it has ended. */
-    void lose(String why) {
+    /** Ends it for a reason, and notifies the listener, unless it has ended. */
+    void lose(Cause why) {
         if (!over) {
             close();
             listener.lost(this, why);
@@ -170,7 +164,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         unread = Pieces.join(context.alloc(), unread, arrived, aim());
         try {
-            for (ByteBuf frame = reader.next(unread); frame != null; frame = reader.next(unread)) {
+            for (ByteBuf frame = marks.next(unread); frame != null; frame = marks.next(unread)) {
                 account.hold(0); // from here on its client holds it
                 if (over) {
                     frame.release();
@@ -184,7 +178,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 }
             }
         } catch (ProtocolException breach) {
-            lose("it broke the protocol: " + breach.getMessage());
+            lose(Cause.of("it broke the protocol: " + breach.getMessage()));
         }
         unread = Pieces.rest(unread);
         if (skipping != null || reader.expected() > mostBytes) {
@@ -212,9 +206,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private void skipped(byte[] head) {
         skipping = null;
         if (reader.isPush()) {
-            listener.pushed(this, reader.dropped(head));
+            listener.pushed(
+                    this,
+                    protocol.write(
+                            out -> out.push(2).blob(RedisProtocol.DROPPED).blob(head)));
         } else {
-            listener.received(this, reader.error(memory.replyRefusal()));
+            listener.received(this, protocol.write(out -> out.error(memory.replyRefusal())));
         }
     }
 
@@ -227,8 +224,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        cut = true;
-        lose("it closed the connection");
+        lose(new Cause(Cause.Kind.CUT, "it closed the connection"));
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
         account.hold(0);
@@ -238,14 +234,17 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
         if (thrown instanceof SSLException || thrown.getCause() instanceof SSLException) {
             // In TLS 1.3 the node may refuse the router's certificate, or the lack of it, after the handshake.
-            lose("TLS with it failed: " + words(thrown instanceof SSLException ? thrown : thrown.getCause()));
+            lose(tlsFailure(thrown instanceof SSLException ? thrown : thrown.getCause()));
             return;
         }
         if (thrown instanceof RuntimeException) {
             LOG.error("a fault of the router in a connection to a node", thrown);
         }
-        cut = thrown instanceof IOException;
-        lose(words(thrown));
+        lose(new Cause(thrown instanceof IOException ? Cause.Kind.CUT : Cause.Kind.OTHER, words(thrown)));
+    }
+
+    static Cause tlsFailure(@Nullable Throwable cause) {
+        return Cause.of("TLS with it failed: " + words(cause));
     }
 
     /** What went wrong, for people, on one line. */

@@ -28,7 +28,7 @@ public final class NodeMeter {
 
         private static Outcome of(Failure.Kind kind) {
             return switch (kind) {
-                case STALE, DOWN -> DOWN;
+                case STALE, DOWN, UNREACHED -> DOWN;
                 case OVERLOADED, BUSY -> OVERLOADED;
                 case UNKNOWN -> UNKNOWN;
             };

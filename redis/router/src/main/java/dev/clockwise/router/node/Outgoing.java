@@ -1,72 +1,101 @@
 package dev.clockwise.router.node;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.util.concurrent.Future;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is about to be written to a channel. Small pieces are gathered in one buffer, for a system call with many of them
- * costs more than copying; large ones are passed on as they are. All leave when the event loop has read what had
- * arrived: one write for many commands, of whichever clients. Used in the channel's event loop.
+ * What is about to be written to a channel. Small pieces are gathered, and large ones are passed on as they are. All leave
+ * when the event loop has read what had arrived: one write for many commands, of whichever clients. Used in that loop.
+ *
+ * <p>Gathered pieces go straight to a plain socket if nothing is queued there. Netty's queue takes all else: TLS, large
+ * pieces, what the socket does not take, and a write that fails.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Outgoing {
-
     /** Pieces of up to so many bytes are copied. */
     public static final int SMALL = 2 << 10;
 
-    private static final int BATCH = 16 << 10;
+    private static final int BATCH = 64 << 10;
+    private static final FastThreadLocal<ByteBuffer> BUFFER = new FastThreadLocal<>() {
+        @Override
+        protected ByteBuffer initialValue() {
+            return ByteBuffer.allocateDirect(BATCH);
+        }
+    };
 
     private final Channel channel;
+    private final @Nullable Socket socket;
     private final LoopFlush loop;
-    private @Nullable ByteBuf batch;
+    private final List<byte[]> pieces = new ArrayList<>();
+    private int gathered;
     private boolean dirty;
+    /** Whether Netty's queue may hold bytes. Asking it costs more than the rest of a small write. */
+    private boolean queued;
 
-    /** What is about to be written to a channel of an event loop. */
+    /** The channel's TLS handler must be in place. Nobody else may write to the channel. */
     public Outgoing(Channel channel, LoopFlush loop) {
         this.channel = channel;
         this.loop = loop;
+        boolean plain = channel.pipeline().get(SslHandler.class) == null;
+        this.socket = plain && channel instanceof UnixChannel unix && unix.fd() instanceof Socket own ? own : null;
+        this.queued = socket == null;
+        if (socket != null) {
+            channel.config().setRecvByteBufAllocator(SharedReadBuffer.ALLOCATOR);
+        }
     }
 
     /** Writes bytes, which this owns from now on. */
     public void add(ByteBuf bytes) {
-        int length = bytes.readableBytes();
-        if (length > SMALL) {
-            pass();
-            Future<?> unused = channel.write(Pieces.tight(bytes), channel.voidPromise());
-        } else {
-            room(length).writeBytes(bytes);
-            bytes.release();
-        }
-        touch();
+        write(bytes);
+        bytes.release();
     }
 
-    /** A buffer with room for so many bytes, to which the caller writes at once. */
-    public ByteBuf room(int length) {
-        if (batch != null && batch.writableBytes() < length) {
-            pass();
-        }
-        if (batch == null) {
-            batch = channel.alloc().ioBuffer(Math.max(BATCH, length));
+    /** Writes bytes, which stay the caller's and must not change. */
+    void write(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        if (length > SMALL) {
+            pass(false);
+            enqueue(Pieces.tight(bytes.retainedDuplicate()));
+        } else {
+            if (gathered + length > BATCH) {
+                pass(true);
+            }
+            pieces.add(ByteBufUtil.getBytes(bytes, bytes.readerIndex(), length, false));
+            gathered += length;
         }
         touch();
-        return batch;
     }
 
     /** About how many bytes the socket has not taken yet. */
     public long unwritten() {
-        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+        ChannelOutboundBuffer buffer = queued ? channel.unsafe().outboundBuffer() : null;
         return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    }
+
+    /** Whether the other side takes what is written. */
+    public boolean isWritable() {
+        return !queued || channel.isWritable();
     }
 
     /** Runs something when the socket has taken all bytes so far, or is closed. */
     public void whenWritten(Runnable then) {
-        pass();
+        pass(false);
+        queued = true;
         channel.write(Unpooled.EMPTY_BUFFER).addListener(done -> then.run());
         touch();
     }
@@ -78,25 +107,50 @@ public final class Outgoing {
         }
     }
 
-    private void pass() {
-        if (batch != null) {
-            Future<?> unused = channel.write(unwritten() > 0 ? Pieces.tight(batch) : batch, channel.voidPromise());
-            batch = null;
+    private void enqueue(ByteBuf bytes) {
+        queued = true;
+        Future<?> unused = channel.write(bytes, channel.voidPromise());
+    }
+
+    private void pass(boolean now) {
+        if (pieces.isEmpty()) {
+            return;
+        }
+        ByteBuffer batch = BUFFER.get().clear();
+        for (int i = 0; i < pieces.size(); i++) {
+            batch.put(pieces.get(i));
+        }
+        batch.flip();
+        close();
+        if (now && socket != null && socket.isOpen() && unwritten() == 0) {
+            batch.position(sent(socket, batch));
+        }
+        if (batch.hasRemaining()) {
+            enqueue(channel.alloc().ioBuffer(batch.remaining()).writeBytes(batch));
+        }
+    }
+
+    private static int sent(Socket socket, ByteBuffer bytes) {
+        try {
+            return socket.send(bytes, 0, bytes.limit());
+        } catch (IOException broken) {
+            return 0; // Netty's own write fails too, and reports it
         }
     }
 
     /** Lets all of it leave. */
     void flush() {
         dirty = false;
-        pass();
-        channel.flush();
+        pass(true);
+        if (queued) {
+            channel.flush();
+            queued = socket == null || unwritten() > 0 || !channel.isWritable();
+        }
     }
 
     /** Forgets what has not left. */
     public void close() {
-        if (batch != null) {
-            batch.release();
-            batch = null;
-        }
+        pieces.clear();
+        gathered = 0;
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.node;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +19,14 @@ public final class OwnCall extends Call {
         super(frame, false);
         this.onReply = onReply;
         this.onFailure = onFailure;
+    }
+
+    /** A call whose reply is wanted as text. A failure is ignored: the connection reports why it was lost. */
+    static OwnCall text(Consumer<String> then, String... words) {
+        return new OwnCall(
+                InternalCommand.frame(words),
+                reply -> then.accept(reply.toString(StandardCharsets.UTF_8)),
+                failure -> {});
     }
 
     @Override

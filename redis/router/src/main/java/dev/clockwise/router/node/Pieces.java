@@ -82,7 +82,8 @@ public final class Pieces {
     /** What was not read, which the caller owns; lets go of a buffer that was read whole, as idle connections have many. */
     public static ByteBuf rest(ByteBuf unread) {
         if (unread.isReadable()) {
-            return unread.readerIndex() > READ ? tight(unread) : unread;
+            // A few bytes must not keep a whole read buffer.
+            return unread.readerIndex() > READ || unread.capacity() == READ ? tight(unread) : unread;
         }
         unread.release();
         return Unpooled.EMPTY_BUFFER;

@@ -1,23 +1,50 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.Node;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the calls of a connection wait until the {@link DoubtfulConnections} of its node are dead. Used in one event loop. */
+/** Lets the calls of a connection wait until the {@link DoubtfulConnections} of its server are dead. Used in one event loop. */
 final class StaleWriteGuard {
-    private final NodeConnection connection;
-    private final CallQueue queue;
-    private final Killer killer;
-    private final NodeProtocol protocol;
-
+    private final Node node;
+    private final Dialer dialer;
+    private final RedisProtocol protocol;
+    private final boolean exclusive;
+    /** Those of the server that the last channel has reached. */
+    private DoubtfulConnections doubtful;
+    /** Of the present channel. */
+    private @Nullable ConnectionId id;
     /** The channel that waits for a round of the killer. */
     private @Nullable NodeLink waiting;
 
-    StaleWriteGuard(NodeConnection connection, CallQueue queue, Dialer dialer) {
-        this.connection = connection;
-        this.queue = queue;
-        this.killer = dialer.killer();
-        this.protocol = connection.protocol();
+    StaleWriteGuard(Node node, Dialer dialer, RedisProtocol protocol, boolean exclusive) {
+        this.node = node;
+        this.dialer = dialer;
+        this.protocol = protocol;
+        this.exclusive = exclusive;
+        this.doubtful = dialer.doubtful(NodeAddress.of(node), Handshake.UNKNOWN_RUN);
+    }
+
+    void accepted(Handshake handshake) {
+        doubtful = dialer.doubtful(handshake.address(), handshake.runId());
+        id = handshake.id();
+    }
+
+    void channelEnded() {
+        id = null;
+    }
+
+    /** A write may still arrive over the present channel, though its client hears of a failure. */
+    void doubt() {
+        doubtful.add(id);
+    }
+
+    /** All late replies of the present channel have arrived. */
+    void caughtUp() {
+        if (id != null) {
+            doubtful.remove(id);
+        }
     }
 
     boolean isWaiting() {
@@ -25,59 +52,50 @@ final class StaleWriteGuard {
     }
 
     boolean mustWait() {
-        return isWaiting() || (queue.doubtful().holdUp(connection.id()) && protocol != protocol.control());
+        return isWaiting() || (doubtful.holdUp(id) && protocol != RedisProtocol.CONTROL);
     }
 
-    /** Sends the calls that wait, as soon as no late write of another connection can follow them. */
-    void serveWhenSafe(NodeLink link) {
-        if (!mustWait()) {
-            connection.serve(link);
-        } else if (!isWaiting()) {
+    /** Ends the doubtful connections, unless that has begun. If the channel still lives then, {@code then} gets the problem or null. */
+    void killOthers(NodeLink link, Consumer<Call> sendAhead, Consumer<@Nullable Cause> then) {
+        if (!isWaiting()) {
             waiting = link;
-            CompletableFuture<?> unused = killer.round(connection.node(), protocol, queue.doubtful())
-                    .thenAccept(problem -> afterRound(link, problem));
+            CompletableFuture<?> unused = dialer.killer()
+                    .round(node, doubtful)
+                    .thenAccept(problem -> afterRound(link, sendAhead, then, problem));
         }
     }
 
     /** A node at its maxclients takes no fresh connection. Then a shared connection sends the kills itself, one by one. */
-    private void afterRound(NodeLink link, @Nullable String problem) {
-        ConnectionId other = queue.doubtful().first(2).stream()
-                .filter(id -> !id.equals(connection.id()))
+    private void afterRound(
+            NodeLink link, Consumer<Call> sendAhead, Consumer<@Nullable Cause> then, @Nullable Cause problem) {
+        ConnectionId other = doubtful.first(2).stream()
+                .filter(each -> !each.equals(id))
                 .findFirst()
                 .orElse(null);
-        boolean refused =
-                problem != null && !problem.equals(NodeErrors.SILENT) && !problem.equals(NodeProtocol.RUNS_SCRIPT);
-        if (!refused || connection.isExclusive() || link.isOver()) {
-            afterKills(link, problem);
+        if (problem == null
+                || problem.kind() == Cause.Kind.SILENT
+                || problem.kind() == Cause.Kind.BUSY
+                || exclusive
+                || link.isOver()) {
+            finish(link, then, problem);
         } else if (other == null) {
-            afterKills(link, null);
+            finish(link, then, null);
         } else {
-            queue.sendAhead(link, protocol.kill(other, dead -> {
+            sendAhead.accept(Killer.call(other, dead -> {
                 if (dead) {
-                    queue.doubtful().remove(other);
-                    afterRound(link, problem);
+                    doubtful.remove(other);
+                    afterRound(link, sendAhead, then, problem);
                 } else {
-                    afterKills(link, problem);
+                    finish(link, then, problem);
                 }
             }));
         }
     }
 
-    private void afterKills(NodeLink link, @Nullable String problem) {
-        if (link.isOver()) {
-            return;
-        }
-        waiting = null;
-        if (problem == null || !mustWait()) {
-            serveWhenSafe(link);
-        } else if (connection.isExclusive() || queue.calls().unanswered() == 0) {
-            link.lose(problem);
-        } else {
-            // The channel stays for the replies that are still to come.
-            Failure failure = queue.errors().notSent(problem);
-            queue.calls().takeWaiting(call -> true).forEach(call -> call.fail(failure));
-            connection.renameIfDue();
-            connection.resume();
+    private void finish(NodeLink link, Consumer<@Nullable Cause> then, @Nullable Cause problem) {
+        if (!link.isOver()) {
+            waiting = null;
+            then.accept(problem);
         }
     }
 }

@@ -1,12 +1,10 @@
 /**
- * One connection to one node, in any protocol. Begin at {@code NodeConnection}: each {@code Call} leaves in order and
- * gets the next reply. {@code PendingCalls} keeps their order and deadlines. {@code NodeLink} is one channel; the
- * {@code Dialer} opens a new one after a break, and the {@code Handshake} leads it past the fence.
+ * One connection to one node. Begin at {@code NodeConnection}, which is its lifecycle. The {@code Dialer} opens a
+ * {@code NodeLink}, the {@code Handshake} accepts or refuses it, and the {@code CallQueue} gives each {@code Call} its reply.
  *
- * <p>A write without an answer puts its channel among the {@code DoubtfulConnections}; new calls wait until the
- * {@code Killer} has ended it. {@code Memory} and {@code Descriptors} bound what clients may take.
- *
- * <p>Two interfaces keep the outside away: {@code NodeProtocol} (what is said) and {@code Environment} (time and network).
+ * <p>A write without a reply puts its channel among the {@code DoubtfulConnections}. New calls wait until the
+ * {@code Killer} has ended it. {@code Memory} and {@code Descriptors} bound what clients may take. Time and the network
+ * come from the {@code Environment}.
  */
 @NullMarked
 package dev.clockwise.router.node;

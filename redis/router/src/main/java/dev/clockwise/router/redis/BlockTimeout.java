@@ -1,6 +1,6 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.node.InternalCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 

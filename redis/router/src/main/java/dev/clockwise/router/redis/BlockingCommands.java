@@ -1,7 +1,7 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -9,14 +9,11 @@ import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.ConnectionId;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.protocol.InternalCommand;
-import dev.clockwise.router.protocol.RedisProtocol;
-import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
-import dev.clockwise.router.route.RefusedException;
-import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
@@ -31,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Commands such as BLPOP. Each waits at its node on a borrowed connection. Used in one event loop.
@@ -43,55 +41,43 @@ final class BlockingCommands {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** A command as the client sent it, and when. */
-    private record Command(
-            RedisClient client,
-            CommandSpec spec,
-            @SuppressWarnings("ArrayRecordComponent") byte[][] words,
-            PendingReply pending,
-            long since) {}
-
     private final FleetLoop loop;
     private final Planner planner;
-    private final HeldCommands held;
+    private final Consumer<Command> retry;
     private final Map<RedisClient, Wait> waits = new LinkedHashMap<>();
 
-    BlockingCommands(FleetLoop loop, Planner planner, HeldCommands held) {
-        this.held = held;
+    BlockingCommands(FleetLoop loop, Planner planner, Consumer<Command> retry) {
+        this.retry = retry;
         this.loop = loop;
         this.planner = planner;
     }
 
-    void serve(RedisClient client, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
-        byte[][] words = new byte[request.arguments()][];
-        Arrays.setAll(words, i -> ByteBufUtil.getBytes(request.argument(i)));
-        client.awaitReplies();
-        Command command = new Command(client, spec, words, pending, loop.nanoTime());
-        try {
-            send(table, command, request);
-        } catch (HeldException wait) {
-            hold(table, command, request);
+    void serve(Command command, RoutingTable table) {
+        ClientSession session = command.client.session();
+        byte[][] words = new byte[command.request.arguments()][];
+        Arrays.setAll(words, i -> ByteBufUtil.getBytes(command.request.argument(i)));
+        session.awaitReplies();
+        if (command.attempts == 1) {
+            command.blockedAt = loop.nanoTime();
+        } else if (session.hasInputEnded()) {
+            session.end();
+            command.pending.complete(Unpooled.EMPTY_BUFFER);
+            return;
         }
-    }
-
-    private void hold(RoutingTable table, Command command, Request request) {
-        held.add(command.client(), table, request, command.pending(), next -> sendWithTimeLeft(next, command));
-    }
-
-    private void send(RoutingTable table, Command command, Request request) {
-        Node node = planner.blockingNode(table, command.spec(), request);
-        Wait wait = new Wait(
-                command,
-                request,
-                table.version(),
-                loop.pool().borrow(node, command.client().protocol()));
-        waits.put(command.client(), wait);
-        if (command.spec().name().equals("xread")) {
-            StreamEnds.note(wait.connection, command.words(), wait.keys);
+        Node node = planner.blockingNode(table, command.spec, command.request);
+        long waited = command.attempts == 1 ? 0 : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.blockedAt);
+        byte[][] sent = waited == 0 ? words : BlockTimeout.shortened(command.spec.name(), words, waited);
+        ByteBuf frame = waited == 0
+                ? command.request.frame().retain()
+                : RequestReader.request(ByteBufAllocator.DEFAULT, sent).frame();
+        Wait wait = new Wait(command, words, frame, table.version(), loop.pool().borrow(node, session.protocol()));
+        waits.put(command.client, wait);
+        if (command.spec.name().equals("xread")) {
+            StreamEnds.note(wait.connection, words, wait.keys);
         }
-        wait.connection.send(wait.countedAs(command.spec().kind()));
-        if (command.client().hasInputEnded()) {
-            inputEnded(command.client());
+        wait.connection.send(wait.countedAs(command.spec.kind()));
+        if (session.hasInputEnded()) {
+            inputEnded(command.client);
         }
     }
 
@@ -104,38 +90,6 @@ final class BlockingCommands {
             CompletableFuture<?> unused = wait.connection
                     .connectNow()
                     .thenRun(() -> unblock(new ArrayList<>(List.of(wait)), FIRST_RETRY_NANOS));
-        }
-    }
-
-    private void sendAgain(Command command) {
-        RoutingTable table = loop.table();
-        try {
-            sendWithTimeLeft(table, command);
-        } catch (HeldException wait) {
-            Request request = RequestReader.request(ByteBufAllocator.DEFAULT, command.words());
-            hold(table, command, request);
-            request.release();
-        } catch (RefusedException refused) {
-            command.pending().error(refused.error());
-        }
-    }
-
-    private void sendWithTimeLeft(RoutingTable table, Command command) {
-        if (command.client().isClosed()) {
-            return;
-        }
-        if (command.client().hasInputEnded()) {
-            command.client().end();
-            command.pending().complete(Unpooled.EMPTY_BUFFER);
-            return;
-        }
-        long waited = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.since());
-        Request request = RequestReader.request(
-                ByteBufAllocator.DEFAULT, BlockTimeout.shortened(command.spec().name(), command.words(), waited));
-        try {
-            send(table, command, request);
-        } finally {
-            request.release();
         }
     }
 
@@ -208,6 +162,9 @@ final class BlockingCommands {
     /** A command that waits at one node. */
     private final class Wait extends RelayedCall {
         private final Command command;
+        /** With the timeout as the client sent it. */
+        private final byte[][] words;
+
         private final List<byte[]> keys;
         private final NodeConnection connection;
         private final long keptBytes;
@@ -223,33 +180,41 @@ final class BlockingCommands {
 
         private boolean ended;
 
-        Wait(Command command, Request request, long version, NodeConnection connection) {
-            super(command.pending(), request.frame().retainedDuplicate(), false);
+        Wait(Command command, byte[][] words, ByteBuf frame, long version, NodeConnection connection) {
+            super(command.pending, frame, false);
+            this.words = words;
             this.command = command;
             this.version = version;
-            this.keys = planner.keysOf(command.spec(), request);
+            this.keys = planner.keysOf(command.spec, command.request);
             this.connection = connection;
-            this.keptBytes = 2L * request.frame().readableBytes();
+            this.keptBytes = 2L * frame.readableBytes();
+        }
+
+        private void sendAgain() {
+            Request request = RequestReader.request(ByteBufAllocator.DEFAULT, words);
+            command.request = request;
+            retry.accept(command);
+            request.release();
         }
 
         @Override
         protected long blocksNanos() {
-            long millis = BlockTimeout.millis(command.spec().name(), command.words());
+            long millis = BlockTimeout.millis(command.spec.name(), words);
             return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
         }
 
         @Override
         protected void answered(ByteBuf reply) {
-            waits.remove(command.client());
+            waits.remove(command.client);
             ended = true;
             // A late UNBLOCK must not hit the connection's next user.
             CompletableFuture<?> free =
                     unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
             if (recalled
-                    && connection.protocol().isError(reply)
+                    && RedisProtocol.isError(reply)
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
                 reply.release();
-                CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain(command));
+                CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain());
             } else {
                 super.answered(reply);
             }
@@ -257,7 +222,7 @@ final class BlockingCommands {
 
         @Override
         protected void failed(Failure failure) {
-            waits.remove(command.client());
+            waits.remove(command.client);
             connection.abort();
             if (failure.kind() == Failure.Kind.UNKNOWN) {
                 super.failed(failure);
@@ -266,7 +231,7 @@ final class BlockingCommands {
             // It was not sent. Perhaps a move has fenced the node while the connection was opened.
             loop.loop().execute(() -> {
                 if (!loop.isClosed() && loop.table().version() != version) {
-                    sendAgain(command);
+                    sendAgain();
                 } else {
                     super.failed(failure);
                 }

@@ -4,14 +4,14 @@ import dev.clockwise.Node;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -33,11 +33,12 @@ final class ElementScans {
     /** Sends the only part of a plan. */
     static void send(RedisClient client, Plan.Part part, PendingReply pending) {
         JoinedReply reply = new JoinedReply(pending, replies -> forClient(client, part.node(), replies[0]), 1);
-        NodeConnection connection = client.to(part.node());
-        client.send(
-                connection,
-                reply.call(0, forServer(part.node(), part.frame()), true).countedAs(CommandKind.READ));
-        part.followUps().forEach(followUp -> followUp.accept(connection));
+
+        client.session()
+                .send(
+                        client.to(part.node()),
+                        reply.call(0, forServer(part.node(), part.frame()), true)
+                                .countedAs(CommandKind.READ));
     }
 
     /** The command with the server's own cursor. It takes the frame, and the caller owns the result. */
@@ -53,7 +54,7 @@ final class ElementScans {
             return frame;
         }
         long there = (cursor & MARK_MASK) == mark(node) ? cursor >>> MARK_BITS : 0;
-        ByteBuf changed = frame.alloc().ioBuffer(frame.readableBytes());
+        ByteBuf changed = ByteBufAllocator.DEFAULT.ioBuffer(frame.readableBytes());
         RespWriter out = new RespWriter(changed, RespWriter.RESP2).array(words.size());
         words.subList(0, CURSOR_ARGUMENT).forEach(out::raw);
         out.blob(Long.toString(there));

@@ -2,9 +2,10 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.protocol.Fence;
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Value;
@@ -26,20 +27,20 @@ final class KeyCounts {
         for (int i = 0; i < nodes; i++) {
             Plan.Part part = plan.parts().get(i);
             NodeConnection connection = client.to(part.node());
-            client.send(connection, joined.call(nodes + i, InternalCommand.frame("EXISTS", Fence.KEY), true));
-            client.send(connection, joined.call(i, part.frame(), true).countedAs(spec.kind()));
+            client.session().send(connection, joined.call(nodes + i, InternalCommand.frame("EXISTS", Fence.KEY), true));
+            client.session().send(connection, joined.call(i, part.frame(), true).countedAs(spec.kind()));
         }
     }
 
     private static ByteBuf join(RedisClient client, CommandSpec spec, Plan plan, ByteBuf[] replies) {
         int nodes = plan.parts().size();
         long fences = IntStream.range(0, nodes)
-                .filter(i -> !client.protocol().isError(replies[i])
+                .filter(i -> !RedisProtocol.isError(replies[i])
                         && ValueParser.parse(replies[nodes + i]) instanceof Value.Number found
                         && found.number() == 1)
                 .count();
         ByteBuf all = ReplyJoins.join(spec, plan, Arrays.copyOf(replies, nodes), client);
-        if (fences == 0 || client.protocol().isError(all)) {
+        if (fences == 0 || RedisProtocol.isError(all)) {
             return all;
         }
         Value counted = ValueParser.parse(all);

@@ -7,8 +7,9 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.topology.document.Revision;
@@ -18,6 +19,7 @@ import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +64,7 @@ final class KeyListing {
         boolean goesOn = place >= 0 && place < nodes.size();
         int index = goesOn ? place : 0;
         long here = goesOn ? cursor >>> NODE_BITS : 0;
-        ByteBuf frame = request.frame().alloc().ioBuffer();
+        ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer();
         RespWriter out = new RespWriter(frame, RespWriter.RESP2).array(request.arguments());
         for (int i = 0; i < request.arguments(); i++) {
             if (i == 1) {
@@ -72,7 +74,8 @@ final class KeyListing {
             }
         }
         JoinedReply reply = new JoinedReply(pending, replies -> translated(client, table, index, replies[0]), 1);
-        client.send(client.to(nodes.get(index)), reply.call(0, frame, true).countedAs(CommandKind.KEYLESS));
+        client.session()
+                .send(client.to(nodes.get(index)), reply.call(0, frame, true).countedAs(CommandKind.KEYLESS));
     }
 
     private ByteBuf translated(RedisClient client, RoutingTable table, int index, ByteBuf reply) {
@@ -118,14 +121,14 @@ final class KeyListing {
         JoinedReply joined = new JoinedReply(pending, replies -> allVisible(client, table, replies), nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
             Call call = joined.call(i, request.frame().retainedDuplicate(), true);
-            client.send(client.to(nodes.get(i)), call.countedAs(CommandKind.KEYLESS));
+            client.session().send(client.to(nodes.get(i)), call.countedAs(CommandKind.KEYLESS));
         }
     }
 
     private ByteBuf allVisible(RedisClient client, RoutingTable table, ByteBuf[] replies) {
         List<ByteBuf> keys = new ArrayList<>();
         for (int i = 0; i < replies.length; i++) {
-            if (client.protocol().isError(replies[i])) {
+            if (RedisProtocol.isError(replies[i])) {
                 return replies[i].retainedDuplicate();
             }
             keys.addAll(visible(table, table.active().get(i), replies[i]));
@@ -148,7 +151,7 @@ final class KeyListing {
         Planner.awaitSwitch(table);
         List<NodeConnection> nodes =
                 Planner.everyNode(table).stream().map(client::to).toList();
-        client.awaitReplies();
+        client.session().awaitReplies();
         List<CompletableFuture<Value>> draws = nodes.stream()
                 .map(node -> InternalCommand.send(node, "RANDOMKEY"))
                 .toList();
@@ -182,9 +185,10 @@ final class KeyListing {
             String cursor,
             PendingReply pending) {
         if (!found.isEmpty()) {
-            Value.Text key = (Value.Text) found.get(client.loop().random().nextInt(found.size()));
+            Value.Text key =
+                    (Value.Text) found.get(client.session().loop().random().nextInt(found.size()));
             pending.complete(client.writing(out -> out.blob(key.bytes())));
-        } else if (nodes.isEmpty() || client.isClosed()) {
+        } else if (nodes.isEmpty() || client.session().isClosed()) {
             pending.complete(client.writing(RespWriter::nothing));
         } else {
             NodeConnection first = nodes.get(0);

@@ -1,6 +1,5 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandSpec;
@@ -16,10 +15,10 @@ final class LocalCommands {
     /** What a client gets whose name is none. */
     static final String NO_NAME = "ERR Client names cannot contain spaces, newlines or special characters.";
 
-    private final Clients<RedisClient> clients;
+    private final Clients clients;
     private final Login login;
 
-    LocalCommands(Clients<RedisClient> clients, Login login) {
+    LocalCommands(Clients clients, Login login) {
         this.clients = clients;
         this.login = login;
     }
@@ -36,7 +35,7 @@ final class LocalCommands {
             case "reset" -> reset(client, pending);
             case "quit" -> {
                 pending.complete(client.writing(out -> out.simple("OK")));
-                client.end();
+                client.session().end();
             }
             default -> pending.complete(client.writing(out -> answer(client, spec, request, out)));
         }
@@ -47,7 +46,7 @@ final class LocalCommands {
             case "ping" -> ping(client, request, out);
             case "echo" -> out.blob(request.argument(1));
             case "time" -> time(out);
-            case "client|id" -> out.integer(client.id());
+            case "client|id" -> out.integer(client.session().id());
             case "client|getname" -> {
                 if (client.name().isEmpty()) {
                     out.nothing();
@@ -72,12 +71,12 @@ final class LocalCommands {
     }
 
     private static void reset(RedisClient client, PendingReply pending) {
-        client.awaitReplies();
+        client.session().awaitReplies();
         client.transaction().reset();
 
         client.version(RespWriter.RESP2);
         client.name("");
-        client.loggedIn(false);
+        client.session().requests().loggedIn(false);
         client.subscriptions().leaveAll(() -> pending.complete(client.writing(out -> out.simple("RESET"))));
     }
 
@@ -100,9 +99,10 @@ final class LocalCommands {
     }
 
     private static String line(RedisClient client) {
-        return "id=" + client.id() + " addr=" + client.sink().remoteAddress() + " laddr="
-                + client.sink().localAddress() + " name=" + client.name() + " resp=" + client.version()
-                + " in-flight=" + client.inFlight() + "\n";
+        return "id=" + client.session().id() + " addr="
+                + client.session().sink().remoteAddress() + " laddr="
+                + client.session().sink().localAddress() + " name=" + client.name() + " resp=" + client.version()
+                + " in-flight=" + client.session().inFlight() + "\n";
     }
 
     static void requireDatabaseZero(Request select) {

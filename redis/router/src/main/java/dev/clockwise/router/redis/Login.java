@@ -88,7 +88,7 @@ final class Login {
     private void meet(RedisClient client, PendingReply pending, Hello hello, @Nullable String user, byte[] password) {
         if (user != null) {
             check(client, pending, user, password, () -> welcome(client, pending, hello));
-        } else if (!client.isLoggedIn()) {
+        } else if (!client.session().requests().isLoggedIn()) {
             pending.error(
                     "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
                             + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
@@ -108,30 +108,30 @@ final class Login {
             }
             return;
         }
-        EventLoop loop = client.loop().loop();
-        users.check(user, password, client.sink().remoteAddress(), verdict -> {
+        EventLoop loop = client.session().loop().loop();
+        users.check(user, password, client.session().sink().remoteAddress(), verdict -> {
             if (loop.inEventLoop()) {
                 decided(client, pending, verdict, right);
             } else {
                 loop.execute(() -> decided(client, pending, verdict, right));
             }
         });
-        client.awaitReplies();
+        client.session().awaitReplies();
     }
 
     private static void decided(RedisClient client, PendingReply pending, Users.Verdict verdict, Runnable right) {
-        if (client.isClosed()) {
+        if (client.session().isClosed()) {
             return;
         }
         switch (verdict) {
             case RIGHT -> {
-                client.loggedIn(true);
+                client.session().requests().loggedIn(true);
                 right.run();
             }
             case WRONG -> pending.error(WRONG);
             case BUSY -> {
                 pending.error("ERR too many clients log in at the same time: try again");
-                client.end();
+                client.session().end();
             }
         }
     }
@@ -150,7 +150,7 @@ final class Login {
                 .blob("proto")
                 .integer(client.version())
                 .blob("id")
-                .integer(client.id())
+                .integer(client.session().id())
                 .blob("mode")
                 .blob("standalone")
                 .blob("role")

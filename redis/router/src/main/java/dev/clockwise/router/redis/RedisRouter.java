@@ -1,13 +1,11 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Environment;
-import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
@@ -22,7 +20,7 @@ public final class RedisRouter implements AutoCloseable {
     private final Fleet fleet;
     private final LearnedCommands learned;
     private final Scripts scripts;
-    private final Clients<RedisClient> clients = new Clients<>();
+    private final Clients clients = new Clients();
 
     /**
      * Starts a router. The source and the environment stay the caller's.
@@ -34,13 +32,13 @@ public final class RedisRouter implements AutoCloseable {
         FailoverPolicy standIns =
                 new FailoverPolicy(standInLife, environment.loops().get(0).ticker());
         policy = new Holds(standIns);
-        fleet = Fleet.start(source, environment, RedisProtocol.RESP2, options, standIns);
-        learned = LearnedCommands.learning(fleet.loops().get(0));
-        scripts = new Scripts(fleet.loops().get(0), fleet.table());
-        fleet.loops().get(0).watch(scripts);
-        fleet.loops().get(0).loop().execute(scripts::start);
-        fleet.loops().get(0).watch(standIns.watcherOfMoves(fleet.loops().get(0), fleet.table()));
-        FleetLoop first = fleet.loops().get(0);
+        fleet = Fleet.start(source, environment, options, standIns);
+        FleetLoop first = fleet.controlLoop();
+        learned = LearnedCommands.learning(first);
+        scripts = new Scripts(first, fleet.table());
+        first.watch(scripts);
+        first.loop().execute(scripts::start);
+        first.watch(standIns.watcherOfMoves(first, fleet.table()));
         TrackingGuard guard = new TrackingGuard(first);
         first.watch(guard);
         first.loop().execute(() -> guard.changed(first.table()));
@@ -74,7 +72,7 @@ public final class RedisRouter implements AutoCloseable {
     }
 
     /** Its clients. */
-    public Clients<RedisClient> clients() {
+    public Clients clients() {
         return clients;
     }
 

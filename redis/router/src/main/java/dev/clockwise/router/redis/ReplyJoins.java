@@ -1,7 +1,7 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.wire.command.CommandSpec;
@@ -182,8 +182,8 @@ final class ReplyJoins {
             }
             bytes += (long) replies[part].readableBytes() * (isError(replies[part]) ? asked[part] : 1);
         }
-        if (bytes > client.loop().memory().largestReply()) {
-            return client.error(client.loop().memory().replyRefusal());
+        if (bytes > client.session().loop().memory().largestReply()) {
+            return client.session().error(client.session().loop().memory().replyRefusal());
         }
         int[] next = new int[replies.length];
         ByteBuf joined = ByteBufAllocator.DEFAULT.ioBuffer((int) bytes);

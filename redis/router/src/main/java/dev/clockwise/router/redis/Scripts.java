@@ -7,11 +7,11 @@ import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.HandshakeContext;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.router.protocol.InternalCommand;
-import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
@@ -71,7 +71,7 @@ final class Scripts implements TableWatcher {
     public void connected(Node node) {
         for (NodeConnection connection : loop.shared(node)) {
             String run = connection.runId();
-            if (connection.isReady() && !run.equals(HandshakeContext.UNKNOWN_RUN)) {
+            if (connection.isReady() && !run.equals(Handshake.UNKNOWN_RUN)) {
                 String last = runs.put(Endpoint.of(node), run);
                 if (last != null && !last.equals(run)) {
                     loop.loop().execute(() -> carryUntilDone(present, node));

@@ -1,7 +1,7 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.protocol.InternalCommand;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -7,9 +7,10 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
@@ -50,7 +51,7 @@ final class Transaction {
 
     private final RedisClient client;
     private final Planner planner;
-    private final HeldCommands held;
+    private final CommandExecutor executor;
 
     private List<Queued> queued = new ArrayList<>();
 
@@ -82,10 +83,10 @@ final class Transaction {
     /** A change of the topology has ended the watch, or has parted the keys. EXEC does nothing. */
     private boolean moved;
 
-    Transaction(RedisClient client, Planner planner, HeldCommands held) {
+    Transaction(RedisClient client, Planner planner, CommandExecutor executor) {
         this.client = client;
         this.planner = planner;
-        this.held = held;
+        this.executor = executor;
     }
 
     boolean isOpen() {
@@ -159,7 +160,7 @@ final class Transaction {
         remember(at, spec, request);
         watching = true;
         version = table.version();
-        client.awaitReplies();
+        client.session().awaitReplies();
         Call call = new RelayedCall(pending, request.frame().retainedDuplicate(), false) {
             @Override
             protected void failed(Failure failure) {
@@ -167,7 +168,7 @@ final class Transaction {
                 super.failed(failure);
             }
         };
-        client.send(to, call.countedAs(CommandKind.KEYLESS));
+        client.session().send(to, call.countedAs(CommandKind.KEYLESS));
     }
 
     /** A command between MULTI and EXEC. */
@@ -175,7 +176,7 @@ final class Transaction {
         requireAllowed(spec, request);
         remember(nodeWith(table, spec, request), spec, request);
         bytes += request.frame().readableBytes() + OVERHEAD;
-        if (client.reserveOrEvict(0)) {
+        if (client.session().reserveOrEvict(0)) {
             queued.add(new Queued(ByteBufUtil.getBytes(request.frame()), spec));
             answer(pending, "QUEUED");
         }
@@ -221,13 +222,13 @@ final class Transaction {
 
     /** A connection that is ready or has failed. While it is opened, the request waits here: its keys may move meanwhile. */
     private NodeConnection connected(Node at) {
-        FleetLoop loop = client.loop();
+        FleetLoop loop = client.session().loop();
         if (pinned == null) {
-            pinned = loop.pool().borrow(at, client.protocol());
+            pinned = loop.pool().borrow(at, client.session().protocol());
         }
         NodeConnection to = pinned;
         if (!to.isReady() && !to.isClosed()) {
-            CompletableFuture<?> unused = to.connectNow().thenRunAsync(() -> held.resume(client), loop.loop());
+            CompletableFuture<?> unused = to.connectNow().thenRunAsync(() -> executor.resume(client), loop.loop());
             throw new HeldException();
         }
         return to;
@@ -267,8 +268,8 @@ final class Transaction {
                 commands.stream().anyMatch(each -> each.spec().isScript()));
         pinned = null;
         reset();
-        client.count(); // from here on the connection holds the commands
-        client.awaitReplies();
+        client.session().memory().count(); // from here on the connection holds the commands
+        client.session().awaitReplies();
         exec.sendBefore(InternalCommand.frame("MULTI"), CommandKind.KEYLESS);
         for (int i = 0; i < commands.size(); i++) {
             Queued command = commands.get(i);
@@ -279,7 +280,7 @@ final class Transaction {
             }
             exec.sendBefore(frame, command.spec().kind());
         }
-        client.send(to, exec.countedAs(CommandKind.KEYLESS));
+        client.session().send(to, exec.countedAs(CommandKind.KEYLESS));
     }
 
     /** An EXEC on its way. Its reply gives the connection back. */
@@ -312,7 +313,7 @@ final class Transaction {
             Call call = new OwnCall(
                     frame,
                     reply -> {
-                        if (to.protocol().isError(reply)) {
+                        if (RedisProtocol.isError(reply)) {
                             note(Failure.shown(
                                     reply.toString(StandardCharsets.UTF_8).substring(1)));
                         }
@@ -364,7 +365,7 @@ final class Transaction {
 
     /** DISCARD or UNWATCH. The reply waits until the connection is back, so that the client's next WATCH can use it. */
     private void cancel(PendingReply pending) {
-        client.awaitReplies();
+        client.session().awaitReplies();
         unpin(() -> answer(pending, "OK"));
         reset();
     }
@@ -413,10 +414,10 @@ final class Transaction {
     }
 
     private void giveBack(NodeConnection to, boolean reusable, ByteBuf lastReply) {
-        if (to.protocol().isError(lastReply) || !reusable) {
+        if (RedisProtocol.isError(lastReply) || !reusable) {
             to.close();
         } else {
-            client.loop().pool().giveBack(to);
+            client.session().loop().pool().giveBack(to);
         }
     }
 

@@ -8,8 +8,9 @@ import dev.clockwise.router.fleet.Readmission;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.wire.resp.Value;
 import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,8 +74,8 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
     }
 
     @Override
-    public boolean ownersServe(RoutingTable table) {
-        return !table.isRerouting();
+    public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+        return !table.isRerouting() || !(table.isOut(owner) || table.isReturning(owner));
     }
 
     @Override
@@ -117,12 +118,13 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
     }
 
     /** Remembers a key that was written at a stand-in, and shortens its life there. */
-    private void wrote(Node owner, NodeConnection standIn, byte[] key) {
+    private CompletionStage<?> wrote(Node owner, NodeConnection standIn, byte[] key) {
         written.computeIfAbsent(owner.id(), any -> new FailoverWrites(owner, life, clock))
                 .wrote(standIn.node(), key);
         byte[] millis = InternalCommand.bytes(Long.toString(life.toMillis()));
-        CompletableFuture<?> unused = InternalCommand.send(
-                        standIn, InternalCommand.bytes("EVAL"), SHORTEN_LIFE, InternalCommand.bytes("1"), key, millis)
+        CompletableFuture<Value> shortened = InternalCommand.send(
+                standIn, InternalCommand.bytes("EVAL"), SHORTEN_LIFE, InternalCommand.bytes("1"), key, millis);
+        CompletableFuture<?> unused = shortened
                 // The node may forbid scripts.
                 .exceptionallyCompose(problem -> InternalCommand.send(
                         standIn, InternalCommand.bytes("PEXPIRE"), key, millis, InternalCommand.bytes("LT")))
@@ -136,6 +138,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
                                 InternalCommand.Failed.of(problem).error());
                     }
                 });
+        return shortened.handle((done, problem) -> key); // the write stands, even if it does not expire
     }
 
     /** A node that has left the topology while it was down never comes back for its keys. */
@@ -169,7 +172,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
 
     @Override
     public CompletionStage<Void> readmit(Fleet fleet, Node node) {
-        FleetLoop first = fleet.loops().get(0);
+        FleetLoop first = fleet.controlLoop();
         // A loop may be just about to write at a stand-in, so wait for all loops first.
         return settled(fleet, List.of())
                 .thenComposeAsync(done -> forgetElsewhere(fleet, node), first.loop())
@@ -187,7 +190,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
             return CompletableFuture.completedFuture(null);
         }
         RoutingTable table = fleet.table();
-        FleetLoop first = fleet.loops().get(0);
+        FleetLoop first = fleet.controlLoop();
         List<Node> standIns = table.active().stream()
                 .filter(at -> !table.isOut(at) && others.stream().anyMatch(other -> other.hasWritten(at)))
                 .toList();
@@ -220,7 +223,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
             return CompletableFuture.completedFuture(null);
         }
         RoutingTable table = fleet.table();
-        FleetLoop first = fleet.loops().get(0);
+        FleetLoop first = fleet.controlLoop();
         List<Node> standIns = table.active().stream()
                 .filter(at -> writes.hasWritten(at) && !table.isOut(at))
                 .toList();
@@ -236,7 +239,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
 
     /** Forgets at these stand-ins what was written for a node, then at those that were out or wrote meanwhile. */
     private CompletableFuture<Void> forgetAtStandIns(Fleet fleet, FailoverWrites writes, List<Node> standIns) {
-        FleetLoop first = fleet.loops().get(0);
+        FleetLoop first = fleet.controlLoop();
         return Stages.all(standIns.stream().map(at -> writes.forget(first, at)).toList())
                 .thenComposeAsync(done -> forgetWhereItWasOut(fleet, writes, standIns), first.loop());
     }
@@ -247,7 +250,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
      */
     private CompletableFuture<Void> forgetWhereItWasOut(Fleet fleet, FailoverWrites writes, List<Node> done) {
         RoutingTable now = fleet.table();
-        FleetLoop first = fleet.loops().get(0);
+        FleetLoop first = fleet.controlLoop();
         List<CompletableFuture<Void>> back = new ArrayList<>();
         for (Node at : now.active()) {
             if (now.isOut(at)) {

@@ -21,8 +21,8 @@ public final class Holds implements KeyPolicy {
     }
 
     @Override
-    public boolean ownersServe(RoutingTable table) {
-        return !table.holds() && others.ownersServe(table);
+    public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+        return !(table.holds() && table.moves(key, length)) && others.ownerServes(table, owner, key, length);
     }
 
     @Override

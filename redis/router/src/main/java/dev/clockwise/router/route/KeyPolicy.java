@@ -16,9 +16,9 @@ public interface KeyPolicy {
         STAY
     }
 
-    /** Whether every key is served by its owner. Then no key is asked for. It is called for each command, so keep it cheap. */
-    boolean ownersServe(RoutingTable table);
+    /** Whether the owner serves this key, the first {@code length} bytes of an array, in the plain way. Asked for each key, so it must not allocate. */
+    boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length);
 
-    /** Who serves a key. This must change nothing, because another key of the command may still be refused. */
+    /** Who serves any other key. This must change nothing, because another key of the command may still be refused. */
     Route route(RoutingTable table, Node owner, byte[] key, Use use);
 }

@@ -1,11 +1,9 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.wire.command.Gather;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * What one request asks of which nodes.
@@ -26,5 +24,5 @@ public record Plan(
      * @param frame the command; whoever sends it owns it
      * @param followUps what the key policy wants done right after it is sent
      */
-    public record Part(Node node, ByteBuf frame, List<Consumer<NodeConnection>> followUps) {}
+    public record Part(Node node, ByteBuf frame, List<Route.FollowUp> followUps) {}
 }

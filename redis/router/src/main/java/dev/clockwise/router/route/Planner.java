@@ -2,12 +2,11 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.hash.HashedPart;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.protocol.Fence;
-import dev.clockwise.router.protocol.InternalCommand;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Gather;
@@ -16,6 +15,7 @@ import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,7 +23,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +58,13 @@ public final class Planner {
 
     /** The common case: one key, and its owner serves. Returns that owner, or null if the request needs a {@link #plan}. */
     public @Nullable Node onlyOwner(RoutingTable table, CommandSpec spec, Request request) {
-        int key = spec.onlyKey();
-        return key > 0 && policy.ownersServe(table) ? owner(table, request, key) : null;
+        int argument = spec.onlyKey();
+        if (argument == 0) {
+            return null;
+        }
+        byte[] key = key(request, argument);
+        Node owner = require(table.placement().owner(key, 0, request.length(argument)));
+        return policy.ownerServes(table, owner, key, request.length(argument)) ? owner : null;
     }
 
     /** Turns a request into parts. The request stays the caller's. */
@@ -136,7 +140,7 @@ public final class Planner {
     /** The node that serves a key now; {@link Node#NONE} if none does. Thread-safe. */
     public static Node server(RoutingTable table, KeyPolicy policy, byte[] key, KeyPolicy.Use use) {
         Node owner = table.placement().owner(key);
-        if (owner.isNone() || policy.ownersServe(table)) {
+        if (owner.isNone() || policy.ownerServes(table, owner, key, key.length)) {
             return owner;
         }
         return policy.route(table, owner, key, use) instanceof Route.To to ? to.node() : Node.NONE;
@@ -187,9 +191,11 @@ public final class Planner {
         }
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            Node owner = owner(table, request, keys.argument(i));
+            byte[] key = key(request, keys.argument(i));
+            int length = request.length(keys.argument(i));
+            Node owner = require(table.placement().owner(key, 0, length));
             routes.add(
-                    policy.ownersServe(table)
+                    policy.ownerServes(table, owner, key, length)
                             ? new Route.To(owner, null)
                             : served(policy.route(table, owner, copy(request, keys.argument(i)), use)));
         }
@@ -213,7 +219,8 @@ public final class Planner {
         throw route instanceof Route.Refused refused ? new RefusedException(refused.error()) : new HeldException();
     }
 
-    private Node owner(RoutingTable table, Request request, int argument) {
+    /** An array that begins with the key. It is valid until the next call. */
+    private byte[] key(Request request, int argument) {
         int length = request.length(argument);
         byte[] key = length <= scratch.length ? scratch : new byte[length];
         request.frame().getBytes(request.start(argument), key, 0, length);
@@ -221,7 +228,7 @@ public final class Planner {
             throw new RefusedException("ERR key '" + Fence.KEY
                     + "' is reserved: nodes keep there which routers they let in; choose another key");
         }
-        return require(table.placement().owner(key, 0, length));
+        return key;
     }
 
     private static Node require(Node node) {
@@ -279,7 +286,7 @@ public final class Planner {
         int[] partOfKey = new int[routes.size()];
         for (List<Integer> its : keysOfNode.values()) {
             List<Route.To> itsRoutes = new ArrayList<>(its.size());
-            ByteBuf frame = request.frame().alloc().ioBuffer(32 + 64 * its.size());
+            ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(32 + 64 * its.size());
             RespWriter out = new RespWriter(frame, RespWriter.RESP2)
                     .array(1 + spec.step() * its.size())
                     .blob(request.argument(0));
@@ -300,7 +307,7 @@ public final class Planner {
     }
 
     private static Plan.Part part(Node node, ByteBuf frame, List<Route.To> routes) {
-        List<Consumer<NodeConnection>> followUps = new ArrayList<>();
+        List<Route.FollowUp> followUps = new ArrayList<>();
         for (Route.To route : routes) {
             if (route.followUp() != null) {
                 followUps.add(route.followUp());

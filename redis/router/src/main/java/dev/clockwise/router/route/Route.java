@@ -2,7 +2,7 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.node.NodeConnection;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The answer of a {@link KeyPolicy} for one key. */
@@ -12,9 +12,15 @@ public sealed interface Route {
      * A node serves it.
      *
      * @param node that node
-     * @param followUp runs right after the command is sent, with the same connection; null for nothing
+     * @param followUp null for nothing
      */
-    record To(Node node, @Nullable Consumer<NodeConnection> followUp) implements Route {}
+    record To(Node node, @Nullable FollowUp followUp) implements Route {}
+
+    /** Work that belongs to a command. The client's reply waits for it, and is its error if it fails. */
+    interface FollowUp {
+        /** Begins right after the command is sent on this connection. */
+        CompletionStage<?> after(NodeConnection connection);
+    }
 
     /**
      * Nobody serves it now.

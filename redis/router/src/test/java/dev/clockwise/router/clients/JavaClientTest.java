@@ -195,7 +195,7 @@ class JavaClientTest {
     void whatIsCancelledBeforeItIsSentIsNotSent() throws Exception {
         CountDownLatch held = new CountDownLatch(1);
         try (Connection own = router.connection()) {
-            router.fleet().loops().get(0).loop().execute(() -> hold(held));
+            router.fleet().controlLoop().loop().execute(() -> hold(held));
             CompletableFuture<Value> behind = own.send("SET", "k", "2");
             assertThat(behind.cancel(false)).isTrue();
             held.countDown();
@@ -293,7 +293,7 @@ class JavaClientTest {
         for (int round = 0; round < 100; round++) {
             Connection own = router.connection();
             CountDownLatch held = new CountDownLatch(1);
-            router.fleet().loops().get(0).loop().execute(() -> hold(held));
+            router.fleet().controlLoop().loop().execute(() -> hold(held));
             Queue<CompletableFuture<Value>> calls = new ConcurrentLinkedQueue<>();
             CountDownLatch begun = new CountDownLatch(1);
             Thread caller = new Thread(() -> {

@@ -2,7 +2,7 @@ package dev.clockwise.router.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.protocol.Fence;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;

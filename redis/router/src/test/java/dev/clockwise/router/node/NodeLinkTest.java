@@ -2,7 +2,6 @@ package dev.clockwise.router.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -36,8 +35,8 @@ class NodeLinkTest {
         public void writable() {}
 
         @Override
-        public void lost(NodeLink link, String reason) {
-            why.add(reason);
+        public void lost(NodeLink link, Cause reason) {
+            why.add(reason.text());
         }
     }
 

@@ -69,9 +69,9 @@ class NodeMeterTest {
                     return blocks ? Long.MAX_VALUE : 0;
                 }
             }.countedAs(CommandKind.MODIFY);
-            call.begin(meter, 1_000);
-            call.bytes().release();
-            call.answer(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), false, 501_000);
+            call.begin(meter, 1_000, 0);
+            call.sending();
+            call.answer(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), 501_000);
             assertThat(meter.calls(CommandKind.MODIFY, Outcome.ANSWERED)).isEqualTo(1);
             assertThat(meter.sentBytes()).isEqualTo(5);
             assertThat(meter.receivedBytes()).isEqualTo(5);

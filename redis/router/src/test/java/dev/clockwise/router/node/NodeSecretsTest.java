@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.protocol.RedisProtocol;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,78 +48,16 @@ class NodeSecretsTest {
         NodeAddress address = NodeAddress.of(Node.of("a").withAddress("redis://someone:s3cret@10.0.0.1"));
         List<String> why = new ArrayList<>();
         List<Call> calls = new ArrayList<>();
-        RedisProtocol.RESP2.startHandshake(new HandshakeContext() {
-            @Override
-            public long version() {
-                return 0;
-            }
-
-            @Override
-            public NodeAddress address() {
-                return address;
-            }
-
-            @Override
-            public String name() {
-                return "router";
-            }
-
-            @Override
-            public Role role() {
-                return Role.ROUTER;
-            }
-
-            @Override
-            public boolean hasRemoteStore() {
-                return false;
-            }
-
-            @Override
-            public boolean isNews(String warning) {
-                return true;
-            }
-
-            @Override
-            public String runId() {
-                return UNKNOWN_RUN;
-            }
-
-            @Override
-            public void runsAs(String runId) {}
-
-            @Override
-            public void fencedAt(long version) {}
-
-            @Override
-            public CompletableFuture<Long> storedVersion() {
-                return new CompletableFuture<>();
-            }
-
-            @Override
-            public void send(Call call) {
-                calls.add(call);
-            }
-
-            @Override
-            public void busy() {}
-
-            @Override
-            public void identified(ConnectionId identity) {}
-
-            @Override
-            public void accepted() {}
-
-            @Override
-            public void refused(String reason) {
-                why.add(reason);
-            }
-        });
+        CompletableFuture<?> unused = new Handshake(
+                        address, new ConnectionName("router", () -> 0, () -> {}), calls::add)
+                .run(RedisProtocol.RESP2, 0, handshake -> {})
+                .thenAccept(
+                        result -> why.add(((Handshake.Refused) result).cause().text()));
         Call first = calls.get(0);
         first.answer(
                 Unpooled.copiedBuffer(
                         "-ERR unknown command 'AUTH', with args beginning with: 'someone' 's3cret'\r\n",
                         StandardCharsets.UTF_8),
-                true,
                 0);
         calls.stream().skip(1).forEach(call -> call.fail(new Failure(Failure.Kind.DOWN, "closed")));
         assertThat(why).hasSize(1);

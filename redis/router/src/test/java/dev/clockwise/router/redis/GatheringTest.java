@@ -6,6 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
@@ -90,8 +91,8 @@ class GatheringTest {
         return loop.loop().submit(action).get(30, TimeUnit.SECONDS);
     }
 
-    private static long held(FleetLoop loop, RedisClient session) throws Exception {
-        return in(loop, session::heldBytes);
+    private static long held(FleetLoop loop, ClientSession session) throws Exception {
+        return in(loop, session.memory()::heldBytes);
     }
 
     private static String key(Fleet fleet, String node) {
@@ -126,10 +127,10 @@ class GatheringTest {
                 set.readBytes(direct.getOutputStream(), set.readableBytes()).release();
                 assertThat(direct.getInputStream().readNBytes(5))
                         .isEqualTo("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
-                FleetLoop loop = fleet.loops().get(0);
+                FleetLoop loop = fleet.controlLoop();
 
                 Sink sink = new Sink();
-                RedisClient session =
+                ClientSession session =
                         in(loop, () -> router.commands(loop, Admission.OPEN).open(Limits.DEFAULT, sink));
                 ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));
                 in(loop, () -> {

@@ -3,15 +3,16 @@ package dev.clockwise.router.resharding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.difference.Change;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.node.Role;
-import dev.clockwise.router.protocol.InternalCommand;
-import dev.clockwise.router.protocol.RedisProtocol;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
@@ -85,7 +86,7 @@ class ChangedConnectionsTest extends OnTwoServers {
     @Test
     void aConnectionOpensWhileAnotherClosesWithAnUnreadReply() throws Exception {
         route(firstPort);
-        FleetLoop loop = fleet.router().fleet().loops().get(0);
+        FleetLoop loop = fleet.router().fleet().controlLoop();
         Node node = fleet.topology().nodes().get(0);
         CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop)
                 .thenComposeAsync(

@@ -8,18 +8,19 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.Router;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.Dialer;
-import dev.clockwise.router.node.LoopFlush;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.protocol.Fence;
-import dev.clockwise.router.protocol.InternalCommand;
-import dev.clockwise.router.protocol.RedisProtocol;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
@@ -33,12 +34,14 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileStore;
+import dev.clockwise.wire.resp.Value;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -344,7 +347,7 @@ class FenceTest {
             CompletableFuture<String> moved = outcome(router.set(keyOf("b", after), "1"));
             CompletableFuture<String> flush = outcome(router.send("FLUSHALL"));
             CompletableFuture<String> stayed = outcome(router.set(keyOf("a", after), "1"));
-            FleetLoop loop = router.fleet().loops().get(0);
+            FleetLoop loop = router.fleet().controlLoop();
             await().until(() -> loop.loop().submit(loop::connectionStatuses).get().stream()
                     .anyMatch(status -> status.waiting() == 3));
             stored.complete(after);
@@ -379,8 +382,20 @@ class FenceTest {
     private <T> CompletableFuture<T> dial(TopologySource source, Function<Dialer, CompletableFuture<T>> work) {
         EventLoop loop = loops.loops().get(0);
         return CompletableFuture.completedFuture(
-                        new Dialer(loops, loop, new LoopFlush(loop), PATIENT, new Dialer.Shared(source)))
+                        new Dialer(loops, loop, PATIENT, new ConcurrentHashMap<>(), new Fencing(source, loop, PATIENT)))
                 .thenComposeAsync(work, loop);
+    }
+
+    @Test
+    void aHandshakeWithoutTheFencingStepNeverReadsTheFence() throws Exception {
+        setFence(direct, 5);
+        direct.ask("CONFIG RESETSTAT");
+        EventLoop loop = loops.loops().get(0);
+        Dialer dialer = new Dialer(loops, loop, PATIENT, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        CompletableFuture<Value> reply = CompletableFuture.completedFuture(dialer)
+                .thenComposeAsync(unfenced -> InternalCommand.send(mover(unfenced, 3), "SET", "k", "1"), loop);
+        assertThat(reply.join()).hasToString("OK");
+        assertThat(direct.ask("INFO commandstats")).doesNotContain("getrange");
     }
 
     @Test

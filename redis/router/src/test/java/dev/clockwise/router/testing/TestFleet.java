@@ -9,9 +9,9 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.router.protocol.InternalCommand;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -203,7 +203,8 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     public long requests() {
         return router().clients().all().stream()
                 .mapToLong(client -> CompletableFuture.supplyAsync(
-                                client::requests, client.loop().loop())
+                                client.session().requests()::count,
+                                client.session().loop().loop())
                         .join())
                 .sum();
     }

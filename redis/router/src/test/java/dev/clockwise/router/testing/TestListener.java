@@ -47,7 +47,7 @@ final class TestListener implements AutoCloseable {
                     protected void initChannel(Channel client) {
                         int loop = loops.loops().indexOf(client.eventLoop());
                         client.pipeline()
-                                .addLast(new ClientChannel<>(
+                                .addLast(new ClientChannel(
                                         client,
                                         serving.get(loop),
                                         sink -> commands.get(loop).open(Limits.DEFAULT, sink)));

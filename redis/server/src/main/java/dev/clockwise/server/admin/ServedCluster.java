@@ -1,9 +1,8 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.inspect.OldValues;
-import dev.clockwise.router.client.Clients;
 import dev.clockwise.router.fleet.Fleet;
-import dev.clockwise.router.redis.RedisClient;
+import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.front.Refusals;
@@ -49,7 +48,7 @@ record ServedCluster(
         return router.fleet();
     }
 
-    Clients<RedisClient> clients() {
+    Clients clients() {
         return router.clients();
     }
 }

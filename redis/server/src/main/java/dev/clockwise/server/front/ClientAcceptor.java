@@ -3,7 +3,6 @@ package dev.clockwise.server.front;
 import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.redis.Admission;
-import dev.clockwise.router.redis.RedisClient;
 import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.redis.Users;
@@ -63,8 +62,8 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
                             .handler(client.alloc(), options.limits().handshake()));
         }
         LoopServices services = Objects.requireNonNull(servicesByLoop.get(client.eventLoop()));
-        ClientChannel<RedisClient> channel =
-                new ClientChannel<>(client, services.router, sink -> services.commands.open(limits, sink));
+        ClientChannel channel =
+                new ClientChannel(client, services.router, sink -> services.commands.open(limits, sink));
         client.pipeline()
                 .addLast(
                         new ClientGuard(client, channel.session(), options.limits(), services.sweep, refusals),

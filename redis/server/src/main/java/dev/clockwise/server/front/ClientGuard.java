@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.redis.RedisClient;
+import dev.clockwise.router.client.ClientSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,7 +18,7 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
     private static final long BYTES_A_SECOND = 64 << 10;
 
     private final Channel channel;
-    private final RedisClient session;
+    private final ClientSession session;
     private final ClientLimits limits;
     private final TimeoutSweep sweep;
     private final Refusals refusals;
@@ -42,7 +42,7 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
 
     private long bytesLooked;
 
-    ClientGuard(Channel channel, RedisClient session, ClientLimits limits, TimeoutSweep sweep, Refusals refusals) {
+    ClientGuard(Channel channel, ClientSession session, ClientLimits limits, TimeoutSweep sweep, Refusals refusals) {
         this.channel = channel;
         this.session = session;
         this.limits = limits;
@@ -106,8 +106,8 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
     }
 
     private boolean isNotLoggedIn(long now) {
-        if (session.isLoggedIn() || session.inFlight() > 0) {
-            loggedInAt = session.isLoggedIn() ? now : loggedInAt;
+        if (session.requests().isLoggedIn() || session.inFlight() > 0) {
+            loggedInAt = session.requests().isLoggedIn() ? now : loggedInAt;
             return false;
         }
         return isOver(limits.handshake(), loggedInAt, now);
@@ -136,8 +136,8 @@ final class ClientGuard extends ChannelInboundHandlerAdapter {
 
     /** Whether a request is not whole after all this time, in which the router was ready to read it. */
     private boolean isSlow(long now) {
-        if (!session.awaitsRest() || session.requests() != requestsThen) {
-            requestsThen = session.requests();
+        if (!session.awaitsRest() || session.requests().count() != requestsThen) {
+            requestsThen = session.requests().count();
             bytesThen = bytes;
             requestAt = now;
             return false;

@@ -14,6 +14,9 @@ final class LineScan {
     /* What is decided of a line depends on its bytes alone and never on how many of them arrived at once: the first
      * carriage return or line feed among the bytes that may be in a line decides, or that there is none. */
 
+    /** The end of a line, as {@code getShortLE} reads it. */
+    static final int CR_LF = '\r' | '\n' << 8;
+
     private final int lineBytes;
     private final int frameBytes;
 
@@ -72,6 +75,11 @@ final class LineScan {
         }
         seen = found < 0 ? available : 0;
         return found;
+    }
+
+    /** Whether no line has begun. */
+    boolean isFresh() {
+        return seen == 0;
     }
 
     static ProtocolException frameTooLong(int limit) {

@@ -32,7 +32,7 @@ public final class ReplyReader {
 
     private static final int NONE = -1;
     private static final int FEW = 4;
-    private static final int CR_LF = '\r' | '\n' << 8;
+    private static final int OK_CR = '+' | 'O' << 8 | 'K' << 16 | '\r' << 24;
     private static final int LONGER_THAN_A_LENGTH = 32;
 
     private final int frameBytes;
@@ -59,14 +59,34 @@ public final class ReplyReader {
     }
 
     /**
-     * The next frame, as a retained slice of what has arrived, from which it is taken; null where it has not arrived
+     * The next frame, taken from what has arrived. The caller owns it; null where it has not arrived
      * whole.
      *
      * @throws ProtocolException if what arrived is no reply, or over a limit
      */
     public @Nullable ByteBuf read(ByteBuf in) {
-        int length = length(in);
-        return length < 0 ? null : in.readRetainedSlice(length);
+        int length = at == 0 && searched == 0 && blob == NONE && lacking == 1 && !begun && failure == null
+                ? usualLength(in)
+                : NONE;
+        length = length < 0 ? length(in) : length;
+        return length < 0 ? null : Frames.take(in, length);
+    }
+
+    /** A short cut for OK and for a whole, short blob. Negative for anything else. */
+    private int usualLength(ByteBuf in) {
+        int start = in.readerIndex();
+        int available = Math.min(in.writerIndex() - start, frameBytes);
+        if (available >= 5 && in.getIntLE(start) == OK_CR && in.getByte(start + 4) == '\n') {
+            type = '+';
+            return 5;
+        }
+        int line = available < Long.BYTES ? -1 : Frames.shortLine(in.getLongLE(start), '$');
+        int end = (line & 7) + (line >> 3) + 2;
+        if (line < 0 || end > available || in.getShortLE(start + end - 2) != LineScan.CR_LF) {
+            return NONE;
+        }
+        type = '$';
+        return end;
     }
 
     /** How many bytes the next frame has, which the caller takes; negative where it has not arrived whole. */
@@ -180,11 +200,11 @@ public final class ReplyReader {
                 digits++;
             }
             int bytes = 1 + digits + 2 + length;
-            if (digits == 0 || (short) head != CR_LF || bytes > limit - at) {
+            if (digits == 0 || (short) head != LineScan.CR_LF || bytes > limit - at) {
                 return;
             }
             head = in.getLongLE(start + at + bytes);
-            if ((short) head != CR_LF) {
+            if ((short) head != LineScan.CR_LF) {
                 return;
             }
             head >>>= 16;

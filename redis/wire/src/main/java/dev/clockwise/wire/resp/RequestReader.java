@@ -23,6 +23,7 @@ public final class RequestReader {
 
     private static final int NONE = -1;
     private static final int FEW = 8;
+    private static final int SHORTEST_ARGUMENT = "$1\r\nk\r\n".length();
 
     /** The longest argument of Redis: its {@code proto-max-bulk-len}. */
     private static final long LONGEST = 512L << 20;
@@ -57,7 +58,7 @@ public final class RequestReader {
     }
 
     /**
-     * The next request, taken from what has arrived, of whose bytes it is a retained slice; null where it has not
+     * The next request, taken from what has arrived; null where it has not
      * arrived whole.
      *
      * @throws ProtocolException if what arrived is no request, or over a limit
@@ -67,7 +68,8 @@ public final class RequestReader {
             throw failure;
         }
         try {
-            return next(in);
+            Request usual = announced == NONE ? readUsual(in) : null;
+            return usual != null ? usual : next(in);
         } catch (ProtocolException breach) {
             failure = breach;
             throw breach;
@@ -87,6 +89,32 @@ public final class RequestReader {
     /** How many bytes the reader needs to remember the arguments of the request that has begun. */
     public long heldBytes() {
         return arguments == 0 ? 0 : (long) Integer.BYTES * bounds.length;
+    }
+
+    /** A short cut for a whole request with short length lines. For anything else it returns null and takes nothing. */
+    private @Nullable Request readUsual(ByteBuf in) {
+        int start = in.readerIndex();
+        int available = Math.min(in.writerIndex() - start, limits.frameBytes());
+
+        int line = available < Long.BYTES || !lines.isFresh() || limits.lineBytes() < Long.BYTES
+                ? -1
+                : Frames.shortLine(in.getLongLE(start), '*');
+        int count = line >> 3;
+        if (line < 0 || count > Math.min(limits.arguments(), available / SHORTEST_ARGUMENT)) {
+            return null;
+        }
+        int[] found = new int[2 * count];
+        int end = line & 7;
+        for (int i = 0; i < count; i++) {
+            line = available - end < Long.BYTES ? -1 : Frames.shortLine(in.getLongLE(start + end), '$');
+            found[2 * i] = end + (line & 7);
+            found[2 * i + 1] = found[2 * i] + (line >> 3);
+            end = found[2 * i + 1] + 2;
+            if (line < 0 || end > available || in.getShortLE(start + end - 2) != LineScan.CR_LF) {
+                return null;
+            }
+        }
+        return new Request(Frames.take(in, end), found, count);
     }
 
     private @Nullable Request next(ByteBuf in) {
@@ -185,7 +213,7 @@ public final class RequestReader {
     }
 
     private Request taken(ByteBuf in) {
-        Request request = new Request(in.readRetainedSlice(at), Arrays.copyOf(bounds, 2 * arguments), arguments);
+        Request request = new Request(Frames.take(in, at), Arrays.copyOf(bounds, 2 * arguments), arguments);
         if (bounds.length > 2 * 1024) {
             bounds = new int[2 * FEW];
         }

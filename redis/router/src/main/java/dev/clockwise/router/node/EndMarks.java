@@ -1,4 +1,4 @@
-package dev.clockwise.router.protocol;
+package dev.clockwise.router.node;
 
 import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;

@@ -1,5 +1,6 @@
-package dev.clockwise.router.protocol;
+package dev.clockwise.router.fence;
 
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
@@ -98,11 +99,14 @@ public final class Fence {
      * @return the fence after the call, which is higher if somebody has published since
      */
     public static CompletableFuture<Long> raise(NodeConnection connection, long version) {
+        if (!(connection.lastStep() instanceof Fencing fencing)) {
+            throw new IllegalArgumentException("only a connection that obeys fences can raise one");
+        }
         return connection
                 .connectNow()
                 .thenCompose(greeted -> new Raising(
                                 words -> InternalCommand.send(connection, words),
-                                connection::storedVersion,
+                                fencing::storedVersion,
                                 connection.runId())
                         .to(version));
     }

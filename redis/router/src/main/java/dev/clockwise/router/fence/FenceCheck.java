@@ -1,7 +1,8 @@
-package dev.clockwise.router.protocol;
+package dev.clockwise.router.fence;
 
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.HandshakeContext;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.Role;
 import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletableFuture;
@@ -12,25 +13,27 @@ import org.slf4j.LoggerFactory;
 final class FenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
 
-    private final HandshakeContext handshake;
+    private final Fencing fencing;
+    private final Handshake handshake;
     private final String found;
     private final long fence;
 
-    private FenceCheck(HandshakeContext handshake, String found) {
+    private FenceCheck(Fencing fencing, Handshake handshake, String found) {
+        this.fencing = fencing;
         this.handshake = handshake;
         this.found = found;
         this.fence = Fence.versionOf(found);
     }
 
     /** Reads the fence, and reports the result to the handshake. The name must have been sent before. */
-    static void obey(HandshakeContext handshake) {
-        CompletableFuture<?> unused = read(handshake).whenComplete((check, problem) -> {
+    static void obey(Fencing fencing, Handshake handshake) {
+        CompletableFuture<?> unused = read(fencing, handshake).whenComplete((check, problem) -> {
             if (problem != null) {
                 refuse(handshake, InternalCommand.Failed.of(problem));
             } else if (handshake.role() == Role.ONLOOKER) {
-                handshake.accepted();
+                handshake.accept();
             } else if (check.isOfThisRun()) {
-                handshake.fencedAt(check.fence);
+                fencing.fencedAt(handshake, check.fence);
             } else {
                 check.askStore();
             }
@@ -38,11 +41,11 @@ final class FenceCheck {
     }
 
     /** Writes the fence again if it was flushed, evicted or forged, over a connection that serves. */
-    static CompletableFuture<?> keep(HandshakeContext handshake) {
-        return read(handshake)
+    static CompletableFuture<?> keep(Fencing fencing, Handshake handshake) {
+        return read(fencing, handshake)
                 .thenCompose(check -> check.isInOrder()
                         ? CompletableFuture.completedFuture(check.fence)
-                        : handshake.storedVersion().thenCompose(check::correct));
+                        : fencing.storedVersion().thenCompose(check::correct));
     }
 
     private boolean isInOrder() {
@@ -51,7 +54,7 @@ final class FenceCheck {
 
     /** A router on a file needs no fence for itself. A claim is finished too: the connection that has set it may be gone. */
     private boolean needsWriting() {
-        return handshake.hasRemoteStore()
+        return fencing.hasRemoteStore()
                 ? fence == Fence.NONE || !(hidesRun() || isOfThisRun())
                 : fence == Fence.NONE && !found.isEmpty();
     }
@@ -65,7 +68,7 @@ final class FenceCheck {
         if (fence <= newest) {
             return write(stored);
         }
-        if (!handshake.hasRemoteStore()) {
+        if (!fencing.hasRemoteStore()) {
             return lowerTo(newest);
         }
         // It is emptied, not lowered: a mover may have raised it since. Writing a lost fence asks the store again.
@@ -74,7 +77,7 @@ final class FenceCheck {
                 return CompletableFuture.completedFuture(stored);
             }
             warnForged();
-            return new FenceCheck(handshake, "").write(stored);
+            return new FenceCheck(fencing, handshake, "").write(stored);
         });
     }
 
@@ -97,30 +100,30 @@ final class FenceCheck {
         });
     }
 
-    private static CompletableFuture<FenceCheck> read(HandshakeContext handshake) {
+    private static CompletableFuture<FenceCheck> read(Fencing fencing, Handshake handshake) {
         return ask(handshake, Fence.reading()).handle((reply, problem) -> {
             if (problem != null && !InternalCommand.Failed.of(problem).error().startsWith("WRONGTYPE ")) {
                 throw InternalCommand.Failed.of(problem);
             }
-            return new FenceCheck(handshake, problem == null ? Fence.textOf(reply) : "no string");
+            return new FenceCheck(fencing, handshake, problem == null ? Fence.textOf(reply) : "no string");
         });
     }
 
-    private static CompletableFuture<Value> ask(HandshakeContext handshake, String[] words) {
+    private static CompletableFuture<Value> ask(Handshake handshake, String[] words) {
         return InternalCommand.send(handshake::send, InternalCommand.frame(words));
     }
 
-    private static void refuse(HandshakeContext handshake, InternalCommand.Failed failed) {
+    private static void refuse(Handshake handshake, InternalCommand.Failed failed) {
         if (!failed.wasAnswered()) {
             return; // the connection reports why it was lost
         }
         if (failed.error().startsWith("BUSY ")) {
             handshake.busy();
         } else if (failed.error().startsWith("NOAUTH ")) {
-            handshake.refused(
+            handshake.refuse(
                     "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
         } else {
-            handshake.refused("it does not report its fence (GETRANGE " + Fence.KEY + " answered -"
+            handshake.refuse("it does not report its fence (GETRANGE " + Fence.KEY + " answered -"
                     + Failure.shown(failed.error()) + ")");
         }
     }
@@ -131,7 +134,7 @@ final class FenceCheck {
     }
 
     private boolean hidesRun() {
-        return handshake.runId().equals(HandshakeContext.UNKNOWN_RUN);
+        return handshake.runId().equals(Handshake.UNKNOWN_RUN);
     }
 
     private boolean isForged() {
@@ -140,12 +143,11 @@ final class FenceCheck {
 
     /** No fence was ever above the version that the store has now. */
     private void askStore() {
-        CompletableFuture<?> unused = handshake
-                .storedVersion()
+        CompletableFuture<?> unused = fencing.storedVersion()
                 .thenCompose(this::write)
                 .whenComplete((stored, problem) -> {
                     if (problem == null) {
-                        handshake.fencedAt(Math.max(fence, stored));
+                        fencing.fencedAt(handshake, Math.max(fence, stored));
                     } else {
                         withoutStore();
                     }
@@ -154,11 +156,11 @@ final class FenceCheck {
 
     /** A remote store may be unreachable for this router alone, while a mover reaches it. A file is unreachable for all. */
     private void withoutStore() {
-        if (handshake.role() == Role.MOVER || (handshake.hasRemoteStore() && !(hidesRun() && fence != Fence.NONE))) {
-            handshake.refused("it has lost its fence, and the store of the topology cannot be read:"
+        if (handshake.role() == Role.MOVER || (fencing.hasRemoteStore() && !(hidesRun() && fence != Fence.NONE))) {
+            handshake.refuse("it has lost its fence, and the store of the topology cannot be read:"
                     + " new connections wait for the store, because keys may have moved");
         } else {
-            CompletableFuture<?> unused = write(0).thenRun(() -> handshake.fencedAt(fence));
+            CompletableFuture<?> unused = write(0).thenRun(() -> fencing.fencedAt(handshake, fence));
         }
     }
 
@@ -170,7 +172,7 @@ final class FenceCheck {
         if (isForged()) {
             warnForged();
         }
-        return new Fence.Raising(words -> ask(handshake, words), handshake::storedVersion, handshake.runId())
+        return new Fence.Raising(words -> ask(handshake, words), fencing::storedVersion, handshake.runId())
                 .to(stored)
                 .handle((raised, problem) -> {
                     if (problem != null && problem.getCause() instanceof InternalCommand.Failed failed) {
@@ -181,7 +183,7 @@ final class FenceCheck {
     }
 
     private void warnForged() {
-        if (handshake.isNews(found)) {
+        if (fencing.isNews(handshake, found)) {
             LOG.warn(
                     "the fence at {} is false ({}): it is ignored and replaced; look for a script that writes {}",
                     handshake.address(),
@@ -191,7 +193,7 @@ final class FenceCheck {
     }
 
     private void warnUnwritten(InternalCommand.Failed failed) {
-        if (failed.wasAnswered() && handshake.isNews(failed.error())) {
+        if (failed.wasAnswered() && fencing.isNews(handshake, failed.error())) {
             LOG.warn(
                     "the fence at {} cannot be written ({}), so each new connection asks the store: allow +eval +time +set on {}",
                     handshake.address(),

@@ -1,4 +1,4 @@
-package dev.clockwise.router.client;
+package dev.clockwise.router.redis;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -8,25 +8,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The clients of a router, in the order in which they came. Thread-safe. */
-public final class Clients<C extends ClientSession> {
+public final class Clients {
 
     private final AtomicLong ids = new AtomicLong();
     private final LongAdder pauses = new LongAdder();
-    private final SortedMap<Long, C> sessions = new ConcurrentSkipListMap<>();
+    private final SortedMap<Long, RedisClient> sessions = new ConcurrentSkipListMap<>();
 
     /** A number that no client had before. */
     long nextId() {
         return ids.incrementAndGet();
     }
 
-    /** A client has come. */
-    public void add(C session) {
-        sessions.put(session.id(), session);
+    void add(RedisClient client) {
+        sessions.put(client.session().id(), client);
     }
 
-    /** A client is gone. */
-    public void remove(C session) {
-        sessions.remove(session.id());
+    void remove(RedisClient client) {
+        sessions.remove(client.session().id());
     }
 
     /** So many clients have come, those that left included. */
@@ -45,7 +43,7 @@ public final class Clients<C extends ClientSession> {
     }
 
     /** The clients that are there. */
-    public Collection<C> all() {
+    public Collection<RedisClient> all() {
         return Collections.unmodifiableCollection(sessions.values());
     }
 }

@@ -1,9 +1,5 @@
-package dev.clockwise.router.protocol;
+package dev.clockwise.router.node;
 
-import dev.clockwise.router.node.Call;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -15,7 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/** Sends a command of the router's own to a node, and parses the reply. Used in the connection's event loop. */
+/**
+ * Sends a command of the router's own to a node, and parses the reply. Used in the connection's event loop.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class InternalCommand {
     private InternalCommand() {}
 
@@ -61,7 +62,8 @@ public final class InternalCommand {
                 RequestReader.request(ByteBufAllocator.DEFAULT, words).frame());
     }
 
-    static CompletableFuture<Value> send(Consumer<Call> connection, ByteBuf frame) {
+    /** The reply to a frame, which this owns. It fails with {@link Failed}. */
+    public static CompletableFuture<Value> send(Consumer<Call> connection, ByteBuf frame) {
         CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
         CompletableFuture<Value> value = reply.thenApply(InternalCommand::parse);
         connection.accept(new OwnCall(

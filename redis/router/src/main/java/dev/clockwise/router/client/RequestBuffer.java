@@ -1,4 +1,4 @@
-package dev.clockwise.router.redis;
+package dev.clockwise.router.client;
 
 import dev.clockwise.router.node.Pieces;
 import dev.clockwise.wire.Limits;
@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of a client, read from its bytes: only small ones before it has logged in. Used in its event loop. */
-final class RequestBuffer {
+public final class RequestBuffer {
 
     /** What a client may send that has not logged in, as in Redis: 16 KiB, and 10 arguments. */
     private static final Limits STRANGER = new Limits(16 << 10, 10, 16 << 10);
@@ -32,9 +32,9 @@ final class RequestBuffer {
     private final LongPredicate room;
 
     /** {@code room} is asked before so many more bytes are taken. If it refuses, it closes this. */
-    RequestBuffer(Admission admission, Limits limits, LongPredicate room) {
+    RequestBuffer(boolean loginRequired, Limits limits, LongPredicate room) {
         this.room = room;
-        this.loginRequired = admission.users().areRequired();
+        this.loginRequired = loginRequired;
         this.limits = limits;
 
         this.loggedIn = !loginRequired;
@@ -86,11 +86,18 @@ final class RequestBuffer {
             unread = Pieces.join(ByteBufAllocator.DEFAULT, unread, later.removeFirst(), aim);
             request = reader.read(unread);
         }
-        unread = Pieces.rest(unread);
         if (request != null) {
             requests++;
         }
+        if (request != null && request.frame().readableBytes() > Pieces.READ) {
+            compact();
+        }
         return request;
+    }
+
+    /** Frees what was read. Call it when no more requests are taken for now. */
+    void compact() {
+        unread = Pieces.rest(unread);
     }
 
     /** How much memory it holds, in bytes. */
@@ -104,17 +111,17 @@ final class RequestBuffer {
     }
 
     /** How many requests have been read. */
-    long requests() {
+    public long count() {
         return requests;
     }
 
     /** Whether the client has logged in, or need not. */
-    boolean isLoggedIn() {
+    public boolean isLoggedIn() {
         return loggedIn;
     }
 
     /** The client has logged in, or forgets that it had. To be called between requests. */
-    void loggedIn(boolean now) {
+    public void loggedIn(boolean now) {
         boolean before = loggedIn;
         loggedIn = now || !loginRequired;
         if (loggedIn != before) {
@@ -126,6 +133,7 @@ final class RequestBuffer {
     void close() {
         later.forEach(ByteBuf::release);
         later.clear();
+        laterBytes = 0;
         reader = reader();
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;

@@ -1,0 +1,39 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** A classified request on its way to its reply. Used in its client's event loop. */
+final class Command {
+    final RedisClient client;
+    final CommandSpec spec;
+    final Treatment treatment;
+    final PendingReply pending;
+    /** Its place among its client's commands. */
+    final long number;
+    /** Its frame is valid while the command is dispatched, relayed or waiting. */
+    Request request;
+    /** How often it was dispatched. */
+    int attempts;
+    /** When a blocking command was first dispatched, in nanoseconds. */
+    long blockedAt;
+    /** When a move began to hold it, in nanoseconds. */
+    OptionalLong heldAt = OptionalLong.empty();
+    /** Why it could not be sent. That is its reply, if it cannot be retried in order. */
+    @Nullable
+    Failure unsent;
+
+    Command(RedisClient client, CommandSpec spec, Treatment treatment, Request request, PendingReply pending) {
+        this.client = client;
+        this.spec = spec;
+        this.treatment = treatment;
+        this.request = request;
+        this.pending = pending;
+        this.number = ++client.lastCommand;
+    }
+}

@@ -1,0 +1,298 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.channels.SubscriptionHub;
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.MoveWaits;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.Pieces;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import io.netty.buffer.ByteBuf;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Owns each command of one event loop until its reply. It sends the command to the nodes that the {@link Planner} names, or
+ * answers it locally. A command that is held, or was not carried out, waits here and is planned again.
+ *
+ * <p>While a command waits, no more of its client's requests are served. It goes on only when that client's other commands
+ * have ended or wait too. So the client's order is kept, and no other client waits. Used in that loop.
+ */
+final class CommandExecutor {
+    private final FleetLoop loop;
+    private final Planner planner;
+    private final Scripts scripts;
+    private final MoveWaits moveWaits;
+    private final LocalCommands local;
+    private final BlockingCommands blocking;
+    private final KeyListing listing;
+    private final SubscriptionHub hub;
+    /** The client that has waited longest is first. Its commands are in their order. */
+    private final Map<RedisClient, SortedSet<Command>> waiting = new LinkedHashMap<>();
+
+    CommandExecutor(FleetLoop loop, Planner planner, Scripts scripts, LocalCommands local, MoveWaits moveWaits) {
+        this.loop = loop;
+        this.planner = planner;
+        this.scripts = scripts;
+        this.local = local;
+        this.moveWaits = moveWaits;
+        this.blocking = new BlockingCommands(loop, planner, this::retry);
+        this.listing = new KeyListing(planner);
+        this.hub = new SubscriptionHub(loop);
+    }
+
+    BlockingCommands blocking() {
+        return blocking;
+    }
+
+    /** Carries a command out by this table, and takes the caller's reference to its request. */
+    void execute(Command command, RoutingTable table) {
+        Request request = command.request;
+        Node owner = null;
+        command.attempts++;
+        try {
+            if (command.treatment == Treatment.KEYED) {
+                owner = planner.onlyOwner(table, command.spec, request);
+            }
+            if (owner != null) {
+                // The common case needs no plan: the call takes the request's own frame.
+                send(command, command.client.to(owner), new Relay(command, table, request.frame()));
+            } else {
+                dispatch(command, table);
+            }
+        } catch (HeldException held) {
+            if (command.heldAt.isEmpty() && table.holds()) {
+                command.heldAt = OptionalLong.of(loop.nanoTime());
+            }
+            keep(command);
+            return;
+        } catch (RefusedException refused) {
+            command.client.transaction().spoil();
+            command.pending.error(refused.error());
+        } finally {
+            if (owner == null) {
+                request.release();
+            }
+        }
+        if (command.heldAt.isPresent()) {
+            moveWaits.add(loop.nanoTime() - command.heldAt.getAsLong());
+            command.heldAt = OptionalLong.empty();
+        }
+    }
+
+    private void dispatch(Command command, RoutingTable table) {
+        RedisClient client = command.client;
+        CommandSpec spec = command.spec;
+        Request request = command.request;
+        PendingReply pending = command.pending;
+        switch (command.treatment) {
+            case KEYED, SPLIT, ANY, CHANNEL -> send(command, table, planner.plan(table, spec, request));
+            case EVERY -> atEveryNode(command, table);
+            case SCAN -> listing.scan(client, table, request, pending);
+            case ELEMENT_SCAN ->
+                ElementScans.send(
+                        client, planner.plan(table, spec, request).parts().get(0), pending);
+            case TRANSACTION -> client.transaction().serve(table, spec, request, pending);
+            case BLOCKING -> blocking.serve(command, table);
+            case SUBSCRIBE -> client.subscriptions().serve(hub, table, spec, request, pending);
+            case LOCAL -> local.serve(client, spec, request, pending);
+            case REFUSED -> throw new RefusedException(spec.refusal());
+        }
+    }
+
+    private void atEveryNode(Command command, RoutingTable table) {
+        CommandSpec spec = command.spec;
+        // FIRST is for commands that change something: FLUSHALL, SCRIPT LOAD and the like.
+        if (spec.gather() == Gather.FIRST || spec.name().equals("dbsize")) {
+            Planner.awaitSwitch(table);
+            scripts.follow(command.client, table, spec, command.request);
+        }
+        switch (spec.name()) {
+            case "keys" -> listing.keys(command.client, table, command.request, command.pending);
+            case "randomkey" -> listing.randomKey(command.client, table, command.pending);
+            case "dbsize", "info" ->
+                KeyCounts.send(command.client, spec, planner.plan(table, spec, command.request), command.pending);
+            case "script|kill", "function|kill" -> kill(command, planner.plan(table, spec, command.request));
+            default -> send(command, table, planner.plan(table, spec, command.request));
+        }
+    }
+
+    /** Sends each part to its node. The client's reply waits for all of them, and for their follow-up work. */
+    private void send(Command command, RoutingTable table, Plan plan) {
+        Plan.Part first = plan.parts().get(0);
+        if (plan.join() == Gather.NONE
+                && plan.parts().size() == 1
+                && first.followUps().isEmpty()) {
+            send(command, command.client.to(first.node()), new Relay(command, table, first.frame()));
+            return;
+        }
+        JoinedReply joined = joined(command, plan);
+        for (int i = 0; i < plan.parts().size(); i++) {
+            Plan.Part part = plan.parts().get(i);
+            NodeConnection connection = command.client.to(part.node());
+            CompletableFuture<NodeConnection> sent = new CompletableFuture<>();
+            part.followUps().forEach(followUp -> joined.waitFor(sent.thenCompose(followUp::after)));
+            send(command, connection, joined.call(i, part.frame(), isRead(command.spec)));
+            sent.complete(connection);
+        }
+    }
+
+    private static void send(Command command, NodeConnection connection, Call call) {
+        command.client
+                .session()
+                .send(connection, call.countedAs(command.spec.kind()).markedIf(command.spec.isScript()));
+    }
+
+    private static JoinedReply joined(Command command, Plan plan) {
+        return new JoinedReply(
+                command.pending,
+                replies -> ReplyJoins.join(command.spec, plan, replies, command.client),
+                plan.parts().size());
+    }
+
+    /** A command for every node changes something if its reply only says that it is done. */
+    private static boolean isRead(CommandSpec spec) {
+        return spec.treatment() == Treatment.EVERY
+                ? spec.gather() != Gather.FIRST && spec.gather() != Gather.ANY
+                : spec.kind() == CommandKind.READ;
+    }
+
+    /** Stops a script. That needs new connections, because the script may hold up a shared one. */
+    private void kill(Command command, Plan plan) {
+        command.client.session().awaitReplies();
+        JoinedReply joined = joined(command, plan);
+        for (int i = 0; i < plan.parts().size(); i++) {
+            Plan.Part part = plan.parts().get(i);
+            NodeConnection connection =
+                    loop.exclusive(part.node(), RedisProtocol.CONTROL).forClient();
+            connection.send(joined.call(i, part.frame(), false).countedAs(command.spec.kind()));
+            connection.close();
+        }
+    }
+
+    /** A whole command at one node. If that cannot be reached and the table has changed, the command gets a second attempt. */
+    private final class Relay extends RelayedCall {
+        private final Command command;
+        private final RoutingTable table;
+
+        Relay(Command command, RoutingTable table, ByteBuf frame) {
+            super(command.pending, frame, isRead(command.spec));
+            this.command = command;
+            this.table = table;
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            if (failure.kind() == Failure.Kind.DOWN
+                    && command.unsent == null
+                    && loop.isOutdated(table)
+                    && !loop.isClosed()) {
+                command.unsent = failure;
+                retry(command);
+            } else {
+                super.failed(failure);
+            }
+        }
+    }
+
+    /** Plans a command again that was surely not carried out. The caller keeps its reference to the request. */
+    private void retry(Command command) {
+        keep(command);
+        resumeSoon(command.client);
+    }
+
+    private void keep(Command command) {
+        if (command.pending.isDropped()) {
+            return;
+        }
+        command.request.frame().retain();
+        waiting.computeIfAbsent(command.client, none -> new TreeSet<>(Comparator.comparingLong(each -> each.number)))
+                .add(command);
+        command.pending.whenDropped(() -> forget(command));
+        command.client.session().awaitReplies();
+    }
+
+    private void forget(Command command) {
+        SortedSet<Command> own = waiting.get(command.client);
+        if (own != null && own.remove(command)) {
+            command.request.release();
+            if (own.isEmpty()) {
+                waiting.remove(command.client);
+            }
+        }
+    }
+
+    void tableChanged(RoutingTable now) {
+        blocking.tableChanged(now);
+        List.copyOf(waiting.keySet()).forEach(this::resume);
+    }
+
+    /** Like {@link #resume}, in a task of its own. */
+    void resumeSoon(RedisClient client) {
+        if (isDue(client)) {
+            loop.loop().execute(() -> resume(client));
+        }
+    }
+
+    private boolean isDue(RedisClient client) {
+        SortedSet<Command> own = waiting.isEmpty() ? null : waiting.get(client);
+        return own != null && own.size() == client.session().unanswered();
+    }
+
+    /** Executes the waiting commands of a client, unless others are in flight that they could overtake. */
+    void resume(RedisClient client) {
+        RoutingTable table = loop.table();
+        if (!isDue(client)) {
+            return;
+        }
+        SortedSet<Command> own = Objects.requireNonNull(waiting.remove(client));
+        client.session().memory().count(); // from here on the connections to the nodes hold them
+        int behind = own.size();
+        for (Command command : own) {
+            // A later command that does not wait may have been carried out.
+            boolean overtaken = client.lastCommand - command.number != --behind;
+            if (command.unsent != null && overtaken) {
+                command.request.release();
+                command.pending.error(command.unsent.error());
+            } else if (command.pending.isDropped() || waiting.containsKey(client)) {
+                keep(command);
+                command.request.release();
+            } else {
+                execute(command, table);
+            }
+        }
+    }
+
+    /** How much memory is kept for a client's commands, in bytes. */
+    long bytes(RedisClient client) {
+        SortedSet<Command> own = waiting.isEmpty() ? null : waiting.get(client);
+        return blocking.bytes(client)
+                + (own == null
+                        ? 0
+                        : own.stream()
+                                .mapToLong(each -> Pieces.weight(each.request.frame()))
+                                .sum());
+    }
+}

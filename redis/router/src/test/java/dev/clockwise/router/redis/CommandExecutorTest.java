@@ -1,0 +1,224 @@
+package dev.clockwise.router.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.FailoverPolicy;
+import dev.clockwise.router.route.Holds;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.Route;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.Ticker;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A command belongs to the executor until its reply: it is retried, waits for follow-up work, and keeps its order. */
+class CommandExecutorTest {
+    @TempDir
+    private Path folder = Path.of("");
+
+    private RedisServer server;
+    private TestClient direct;
+    /** Takes connections, and answers no handshake. */
+    private ServerSocket silent;
+
+    @BeforeEach
+    void start() throws Exception {
+        server = RedisServer.start();
+        direct = new TestClient(server.port());
+        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        direct.close();
+        server.close();
+        silent.close();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The replies to commands that wait for a silent node when that gets the address of the server. */
+    private List<String> repliesAfterNewAddress(String... lines) throws Exception {
+        Duration patient = Duration.ofMinutes(1);
+        try (TestFleet fleet = TestFleet.of(
+                        folder,
+                        List.of(silent.getLocalPort()),
+                        options -> FleetOptions.of(options.nodes()
+                                        .withConnectTimeout(patient)
+                                        .withReplyTimeout(patient))
+                                .plus(options.events().get(0)));
+                TestClient client = fleet.talk()) {
+            client.send(bytes(String.join("\r\n", lines) + "\r\n"));
+            await().until(() -> fleet.requests() == lines.length);
+            fleet.change(Topology.of(TestFleet.node('a', server.port()))
+                    .withEpoch(fleet.topology().nextEpoch()));
+            List<String> replies = new ArrayList<>();
+            while (replies.size() < lines.length) {
+                replies.add(new String(client.read(), StandardCharsets.UTF_8).strip());
+            }
+            return replies;
+        }
+    }
+
+    @Test
+    void unsentCommandsGoToTheNewAddressInTheirOrder() throws Exception {
+        assertThat(repliesAfterNewAddress("RPUSH k 1", "RPUSH k 2", "LLEN k", "RPUSH k 3"))
+                .containsExactly(":1", ":2", ":2", ":3");
+        assertThat(direct.ask("LINDEX k 1")).isEqualTo("$1\r\n2\r\n");
+    }
+
+    @Test
+    void aCommandIsNotRetriedBehindALaterOneThatWasCarriedOut() throws Exception {
+        List<String> replies = repliesAfterNewAddress("RPUSH k early", "PING", "RPUSH k late");
+        assertThat(replies.get(0)).startsWith("-NODEDOWN").endsWith("nothing was sent");
+        assertThat(replies.subList(1, 3)).containsExactly("+PONG", ":1");
+        assertThat(direct.ask("LRANGE k 0 -1")).isEqualTo("*1\r\n$4\r\nlate\r\n");
+    }
+
+    /** Gives the key x follow-up work, and notes for which keys a route is asked. */
+    private static final class FollowedUp implements KeyPolicy {
+        private final CompletableFuture<String> work = new CompletableFuture<>();
+        private final List<String> routed = new CopyOnWriteArrayList<>();
+
+        @Override
+        public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+            return key[0] != 'x';
+        }
+
+        @Override
+        public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
+            routed.add(new String(key, StandardCharsets.UTF_8));
+            return new Route.To(owner, connection -> work);
+        }
+    }
+
+    private static final class Replies implements ReplySink {
+        private final List<String> all = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void reply(ByteBuf reply) {
+            all.add(reply.toString(StandardCharsets.UTF_8).strip());
+            reply.release();
+        }
+
+        @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
+        public void read(boolean wanted) {}
+
+        @Override
+        public void close() {}
+
+        @Override
+        public String remoteAddress() {
+            return "test";
+        }
+
+        @Override
+        public String localAddress() {
+            return "test";
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplyWaitsForFollowUpWorkAndOtherKeysNeedNoRoute(boolean succeeds) throws Exception {
+        FollowedUp policy = new FollowedUp();
+        Replies replies = new Replies();
+        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
+            FleetLoop loop = fleet.router().fleet().controlLoop();
+            ClientSession session = loop.loop()
+                    .submit(() -> new RedisCommands(
+                                    loop,
+                                    new Planner(loop, policy, MultiKeyRule.SAME_NODE),
+                                    LearnedCommands.learning(loop),
+                                    new Scripts(loop, loop.table()),
+                                    new Clients(),
+                                    Admission.OPEN,
+                                    fleet.router().fleet().waits())
+                            .open(Limits.DEFAULT, replies))
+                    .get();
+            loop.loop()
+                    .execute(() ->
+                            session.received(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR x\r\nMSET a 7 b 8\r\n"))));
+            await().until(() -> direct.ask("EXISTS b").equals(":1\r\n")
+                    && loop.loop().submit(session::unanswered).get() == 1);
+            assertThat(replies.all).containsExactly(":1");
+            loop.loop()
+                    .execute(
+                            succeeds
+                                    ? () -> policy.work.complete("")
+                                    : () -> policy.work.completeExceptionally(new IllegalStateException("no copy")));
+            await().until(() -> replies.all.size() == 3);
+            assertThat(replies.all)
+                    .containsExactly(":1", succeeds ? ":1" : "-ERR java.lang.IllegalStateException: no copy", "+OK");
+            assertThat(policy.routed).containsExactly("x");
+        }
+    }
+
+    @Test
+    void aHoldLeavesOtherKeysOnTheFastPath() throws Exception {
+        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
+            fleet.serve(
+                    fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', silent.getLocalPort()))));
+            fleet.serve(fleet.revision().thenHolding(Instant.MAX));
+            RoutingTable table = fleet.router().fleet().table();
+            KeyPolicy policy = new Holds(new FailoverPolicy(Duration.ofSeconds(1), Ticker.systemTicker()));
+            Planner planner = new Planner(fleet.router().fleet().controlLoop(), policy, MultiKeyRule.SAME_NODE);
+            Set<Boolean> seen = new HashSet<>();
+            for (int i = 0; i < 100; i++) {
+                Request get = RequestReader.request(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
+                boolean fast = planner.onlyOwner(
+                                table,
+                                Objects.requireNonNull(
+                                        fleet.router().knownCommands().find(get)),
+                                get)
+                        != null;
+                get.release();
+                assertThat(fast).isEqualTo(!table.moves(bytes("k" + i)));
+                seen.add(fast);
+            }
+            assertThat(seen).hasSize(2);
+        }
+    }
+}
