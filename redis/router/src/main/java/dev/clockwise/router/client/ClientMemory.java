@@ -2,7 +2,7 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Memory;
-import dev.clockwise.router.node.Pieces;
+import dev.clockwise.wire.resp.Pieces;
 import java.util.function.LongSupplier;
 
 /** What the router holds for one client, and whether it may hold more. Used in the client's event loop. */

@@ -3,7 +3,7 @@ package dev.clockwise.router.client;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.InternalCommand;
-import dev.clockwise.router.node.Pieces;
+import dev.clockwise.wire.resp.Pieces;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -43,7 +43,7 @@ public final class JoinedReply {
      * @param frame its bytes, which it owns
      */
     public Call call(int number, ByteBuf frame, boolean repeatable) {
-        return new Call(frame, repeatable) {
+        return new RelayedCall(pending, frame, repeatable) {
 
             @Override
             protected void answered(ByteBuf reply) {
@@ -53,16 +53,6 @@ public final class JoinedReply {
             @Override
             protected void failed(Failure failure) {
                 put(number, pending.session().error(failure.error()));
-            }
-
-            @Override
-            protected Object sender() {
-                return pending.session();
-            }
-
-            @Override
-            protected boolean isAbandoned() {
-                return pending.isDropped();
             }
         };
     }

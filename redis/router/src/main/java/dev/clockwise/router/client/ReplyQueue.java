@@ -1,6 +1,6 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.node.Pieces;
+import dev.clockwise.wire.resp.Pieces;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.node.Pieces;
 import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.Pieces;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;

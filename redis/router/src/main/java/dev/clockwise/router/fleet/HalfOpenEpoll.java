@@ -16,6 +16,8 @@ import io.netty.channel.epoll.EpollIoOps;
  */
 record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
 
+    private static final int MORE_POLLS = 3;
+
     static IoHandlerFactory factory() {
         IoHandlerFactory netty = EpollIoHandler.newFactory();
         return executor -> new HalfOpenEpoll(netty.newHandler(executor));
@@ -33,7 +35,13 @@ record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
 
     @Override
     public int run(IoHandlerContext context) {
-        return epoll.run(context);
+        // While writes wait for the end of the turn, it reads what has arrived meanwhile. So fewer writes carry more.
+        int handled = epoll.run(context);
+        for (int polls = 0, last = handled; polls < MORE_POLLS && last > 0 && !context.canBlock(); polls++) {
+            last = epoll.run(context);
+            handled += last;
+        }
+        return handled;
     }
 
     @Override

@@ -20,9 +20,13 @@ public abstract class Call {
     private int sent;
 
     private boolean over;
-    private long deadline;
-    private long routedUnder;
-    private long nameBefore;
+    /** When it fails, in nanoseconds. */
+    long deadline;
+    /** The newest version that is known to send it to its node. */
+    long routedUnder;
+    /** The version that the connection's name should get before this call leaves. */
+    long nameBefore;
+
     private @Nullable CommandKind kind;
     private @Nullable NodeMeter meter;
     private long begun;
@@ -45,7 +49,7 @@ public abstract class Call {
         return this;
     }
 
-    /** This, with an {@linkplain EndMarks end mark} if its reply can look like several replies. */
+    /** This, with an end mark if its reply can look like several replies. */
     public final Call markedIf(boolean needed) {
         marked = needed;
         return this;
@@ -124,32 +128,6 @@ public abstract class Call {
     /** Its bytes, until it ends. They stay its own. */
     final ByteBuf frame() {
         return frame;
-    }
-
-    /** The newest version that is known to send it to its node. */
-    final long routedUnder() {
-        return routedUnder;
-    }
-
-    final void routedUnder(long version) {
-        routedUnder = version;
-    }
-
-    /** The version that the connection's name should get before this call leaves. */
-    final long nameBefore() {
-        return nameBefore;
-    }
-
-    final void nameBefore(long version) {
-        nameBefore = version;
-    }
-
-    final long deadline() {
-        return deadline;
-    }
-
-    final void deadline(long nanoTime) {
-        deadline = nanoTime;
     }
 
     /** The reply, which was read at this moment, in nanoseconds. */

@@ -12,13 +12,14 @@ final class CallQueue implements PendingCalls.Listener {
     /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
     private static final int STUCK = 3;
 
+    final PendingCalls calls;
     private final Dialer dialer;
     private final long patience;
     private final NodeErrors errors;
     private final ConnectionName name;
     private final StaleWriteGuard guard;
     private final NodeMeter meter;
-    private final PendingCalls calls;
+
     /** Counts the large calls without a reply. */
     private final Memory.Account account;
 
@@ -52,10 +53,6 @@ final class CallQueue implements PendingCalls.Listener {
         this.calls = new PendingCalls(dialer.loop(), this);
     }
 
-    PendingCalls calls() {
-        return calls;
-    }
-
     /** Why the last channel ended. */
     Cause cause() {
         return cause;
@@ -65,7 +62,7 @@ final class CallQueue implements PendingCalls.Listener {
     boolean add(Call call, boolean refused) {
         long now = dialer.turn().nanoTime();
         call.begin(meter, now, name.present());
-        call.deadline(now + patience);
+        call.deadline = now + patience;
         if (refused) {
             call.fail(errors.notSent(cause));
         } else if (!findRoom(call)) {
@@ -75,7 +72,7 @@ final class CallQueue implements PendingCalls.Listener {
         } else if (calls.waiting() >= dialer.options().waiting()) {
             call.fail(errors.overloaded(calls.waiting()));
         } else {
-            call.nameBefore(nextName);
+            call.nameBefore = nextName;
             calls.wait(call);
             return true;
         }
@@ -111,7 +108,7 @@ final class CallQueue implements PendingCalls.Listener {
             return;
         }
         long time = serving ? patience : dialer.options().connectTimeout().toNanos();
-        call.deadline(dialer.loop().ticker().nanoTime() + time);
+        call.deadline = dialer.loop().ticker().nanoTime() + time;
         send(over, call);
         calls.watchAnew();
     }
@@ -135,8 +132,8 @@ final class CallQueue implements PendingCalls.Listener {
                 call.fail(errors.notSent(cause));
                 continue;
             }
-            if (name.isBelow(call.nameBefore())) {
-                sendAhead(over, name.change(call.nameBefore()));
+            if (name.isBelow(call.nameBefore)) {
+                sendAhead(over, name.change(call.nameBefore));
             }
             send(over, call);
         }
@@ -159,10 +156,10 @@ final class CallQueue implements PendingCalls.Listener {
         long present = name.present();
         long oldest = present;
         for (Call call : calls.allWaiting()) {
-            if (call.routedUnder() < present && versions.stillGoesTo(errors.node(), call.frame())) {
-                call.routedUnder(present);
+            if (call.routedUnder < present && versions.stillGoesTo(errors.node(), call.frame())) {
+                call.routedUnder = present;
             }
-            oldest = Math.min(oldest, call.routedUnder());
+            oldest = Math.min(oldest, call.routedUnder);
         }
         return oldest;
     }

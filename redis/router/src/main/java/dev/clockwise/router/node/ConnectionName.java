@@ -13,7 +13,7 @@ final class ConnectionName {
     private final String prefix;
     private final LongSupplier present;
     private final Runnable retryLater;
-    private Role role = Role.ROUTER;
+    Role role = Role.ROUTER;
     private long reported = NONE;
     /** The version under which a cut handshake was last tried again. */
     private long retried = NONE;
@@ -23,14 +23,6 @@ final class ConnectionName {
         this.prefix = prefix;
         this.present = present;
         this.retryLater = retryLater;
-    }
-
-    Role role() {
-        return role;
-    }
-
-    void role(Role now) {
-        role = now;
     }
 
     /** The version under which calls are routed now. */

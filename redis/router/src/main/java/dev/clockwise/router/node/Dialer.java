@@ -95,7 +95,7 @@ public final class Dialer {
      * @param forClient whether it needs one of the {@link Descriptors} of clients
      */
     void dial(NodeAddress address, RedisProtocol protocol, NodeLink.Listener listener, boolean forClient) {
-        NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory(), loop.ticker());
+        NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory());
         // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
         // that socket's events, which this turn of the loop still holds.
         loop.execute(() -> connect(address, link, forClient));
@@ -107,7 +107,7 @@ public final class Dialer {
             return;
         }
         ChannelFuture connecting = environment.connect(
-                loop, address, options.connectTimeout(), address.tls() ? new Secured(address, link) : link);
+                loop, address, options.connectTimeout(), address.tls() ? secured(address, link) : link);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 link.lose(Cause.of(NodeLink.words(done.cause())));
@@ -121,21 +121,15 @@ public final class Dialer {
     }
 
     /** Puts TLS before a link, which begins when the node has proved who it is. */
-    private final class Secured extends ChannelInitializer<Channel> {
-        private final NodeAddress address;
-        private final NodeLink link;
-
-        Secured(NodeAddress address, NodeLink link) {
-            this.address = address;
-            this.link = link;
-        }
-
-        @Override
-        protected void initChannel(Channel channel) {
-            SslHandler tls = options.tlsContext().newHandler(channel.alloc(), address.host(), address.port());
-            tls.setHandshakeTimeoutMillis(options.connectTimeout().toMillis());
-            channel.pipeline().addLast(tls, new TlsHandshake(link));
-        }
+    private ChannelInitializer<Channel> secured(NodeAddress address, NodeLink link) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                SslHandler tls = options.tlsContext().newHandler(channel.alloc(), address.host(), address.port());
+                tls.setHandshakeTimeoutMillis(options.connectTimeout().toMillis());
+                channel.pipeline().addLast(tls, new TlsHandshake(link));
+            }
+        };
     }
 
     /** Lets a link begin after the handshake. */

@@ -144,7 +144,7 @@ public final class Handshake {
 
     /** Who speaks. */
     public Role role() {
-        return name.role();
+        return name.role;
     }
 
     /** The version in the channel's name. */

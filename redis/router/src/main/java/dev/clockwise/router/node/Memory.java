@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Memory {
-    /** The memory of this process. All threads and clusters share it. */
-    public static final Memory PROCESS = new Memory(Runtime.getRuntime().maxMemory());
+    /** All threads and clusters share it. The serial collector reports -Xmx less a survivor space, so that is rounded up. */
+    public static final Memory PROCESS = new Memory((((Runtime.getRuntime().maxMemory() - 1) >> 21) + 1) << 21);
 
     /** For a program that is its own client: it asked for all these bytes itself. */
     public static final Memory UNBOUNDED = new Memory(Long.MAX_VALUE);

@@ -92,7 +92,7 @@ public final class NodeConnection {
         // A shared connection is never evicted.
         Memory.Account account = dialer.memory().open(dialer.loop(), killer != null ? this::abort : null);
         this.queue = new CallQueue(errors, dialer, name, guard, account, this::endIfDone);
-        this.calls = queue.calls();
+        this.calls = queue.calls;
     }
 
     /** A connection for many clients, which is not there yet. The observer hears whether the node can be reached. */
@@ -114,7 +114,7 @@ public final class NodeConnection {
     /** An exclusive connection that is refused if the node's fence is above the mover's own version. */
     public static NodeConnection mover(Node node, RedisProtocol protocol, Dialer dialer, LongSupplier ownVersion) {
         NodeConnection connection = exclusive(node, protocol, dialer, any -> ownVersion.getAsLong(), id -> {});
-        connection.name.role(Role.MOVER);
+        connection.name.role = Role.MOVER;
         return connection;
     }
 
@@ -136,12 +136,12 @@ public final class NodeConnection {
     /** From now on somebody hears what the node sends that is no reply; before, that was passed over. */
     public void listen(PushListener listener) {
         pushes = listener;
-        name.role(name.role() == Role.MOVER ? Role.MOVER : Role.ONLOOKER);
+        name.role = name.role == Role.MOVER ? Role.MOVER : Role.ONLOOKER;
     }
 
     /** Lets this new connection pass every fence. It must never write a key, or read one for a client. */
     public NodeConnection onlooker() {
-        name.role(Role.ONLOOKER);
+        name.role = Role.ONLOOKER;
         return this;
     }
 
@@ -316,7 +316,7 @@ public final class NodeConnection {
 
         @Override
         public void writable() {
-            resume();
+            run(onWritable);
         }
 
         @Override
@@ -345,7 +345,7 @@ public final class NodeConnection {
     /** The waiting calls of an exclusive connection belong together, so all fail if one does. */
     private void failRoutedBefore(long version) {
         if (queue.oldestRoute(versions) < version) {
-            List<Call> stale = calls.takeWaiting(call -> isExclusive() || call.routedUnder() < version);
+            List<Call> stale = calls.takeWaiting(call -> isExclusive() || call.routedUnder < version);
             if (isExclusive()) {
                 abort();
             }
@@ -385,7 +385,7 @@ public final class NodeConnection {
                 // The channel stays for the replies that are still to come.
                 calls.takeWaiting(call -> true).forEach(call -> call.fail(errors.notSent(problem)));
                 renameIfDue();
-                resume();
+                run(onWritable);
             }
         });
     }
@@ -395,7 +395,7 @@ public final class NodeConnection {
             state = State.READY;
             down = false;
             failures = 0;
-            queue.beginServing(name.role() != Role.ONLOOKER && protocol != RedisProtocol.CONTROL);
+            queue.beginServing(name.role != Role.ONLOOKER && protocol != RedisProtocol.CONTROL);
             if (!isExclusive()) {
                 queue.renameNext();
             }
@@ -403,7 +403,7 @@ public final class NodeConnection {
         }
         queue.sendWaiting(opened);
         renameIfDue();
-        resume();
+        run(onWritable);
         run(onSettled);
         endIfDone();
     }
@@ -412,7 +412,7 @@ public final class NodeConnection {
     private void lost(NodeLink gone, Cause why) {
         if (state == State.CONNECTING
                 && why.kind() == Cause.Kind.CUT
-                && name.role() == Role.ROUTER
+                && name.role == Role.ROUTER
                 && name.mayBeSealedOut()) {
             beginAgain(gone);
             return;
@@ -438,11 +438,13 @@ public final class NodeConnection {
             }
         }
         queue.settle(served && !closing);
-        resume();
+        run(onWritable);
         run(onSettled);
         switch (state) {
             case IDLE -> open();
-            case DOWN -> reconnectLater();
+            case DOWN ->
+                reconnect =
+                        dialer.loop().schedule(this::reopenIfDown, dialer.backoffNanos(failures), TimeUnit.NANOSECONDS);
             default -> {}
         }
         calls.watchAnew();
@@ -466,20 +468,10 @@ public final class NodeConnection {
         }
     }
 
-    private void reconnectLater() {
-        reconnect = dialer.loop()
-                .schedule(
-                        () -> {
-                            if (state == State.DOWN) {
-                                open();
-                            }
-                        },
-                        dialer.backoffNanos(failures),
-                        TimeUnit.NANOSECONDS);
-    }
-
-    private void resume() {
-        run(onWritable);
+    private void reopenIfDown() {
+        if (state == State.DOWN) {
+            open();
+        }
     }
 
     private static void run(List<Runnable> waiting) {
@@ -513,7 +505,7 @@ public final class NodeConnection {
         } else {
             state = State.CLOSED;
             queue.settle(false);
-            resume();
+            run(onWritable);
             run(onSettled);
             calls.watchAnew();
         }

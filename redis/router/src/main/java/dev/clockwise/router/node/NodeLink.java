@@ -2,6 +2,8 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
+import dev.clockwise.wire.resp.EndMarks;
+import dev.clockwise.wire.resp.Pieces;
 import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -10,7 +12,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
-import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
@@ -55,7 +56,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final RedisProtocol protocol;
     private final ReplyReader reader;
     private final EndMarks marks;
-    private final Ticker clock;
+
     private final int mostBytes;
     private @Nullable Channel channel;
     private @Nullable Outgoing outgoing;
@@ -71,7 +72,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private long readAt;
     private long calls;
 
-    NodeLink(Listener listener, LoopFlush flush, RedisProtocol protocol, Limits limits, Memory memory, Ticker clock) {
+    NodeLink(Listener listener, LoopFlush flush, RedisProtocol protocol, Limits limits, Memory memory) {
         this.memory = memory;
         this.listener = listener;
         this.flush = flush;
@@ -79,9 +80,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.reader = new ReplyReader(limits.withFrameBytes(Integer.MAX_VALUE));
         this.marks = new EndMarks(reader);
         this.account = memory.open(flush.loop(), this::skip);
-        this.clock = clock;
+
         this.mostBytes = Math.min(limits.frameBytes(), memory.largestReply());
-        this.readAt = clock.nanoTime();
+        this.readAt = flush.loop().ticker().nanoTime();
     }
 
     /** Writes a call, and its end mark if it needs one. */
@@ -155,7 +156,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        readAt = clock.nanoTime();
+        readAt = flush.loop().ticker().nanoTime();
         memory.evict();
         ByteBuf arrived = (ByteBuf) message;
         long growth = Pieces.growth(unread, arrived, aim());

@@ -1,10 +1,12 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.wire.resp.Pieces;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.unix.Buffer;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslHandler;
@@ -132,7 +134,7 @@ public final class Outgoing {
 
     private static int sent(Socket socket, ByteBuffer bytes) {
         try {
-            return socket.send(bytes, 0, bytes.limit());
+            return socket.sendAddress(Buffer.memoryAddress(bytes), 0, bytes.limit());
         } catch (IOException broken) {
             return 0; // Netty's own write fails too, and reports it
         }

@@ -99,7 +99,7 @@ final class PendingCalls {
 
     /** One more is sent, and waits for its reply until its deadline, plus the time that it may block. */
     void sent(Call call) {
-        call.deadline(call.deadline() + Math.min(call.blocksNanos(), FOREVER));
+        call.deadline += Math.min(call.blocksNanos(), FOREVER);
         sent.add(call);
         watch();
     }
@@ -197,7 +197,7 @@ final class PendingCalls {
     /** How much time the first of these calls has left. */
     private static long left(ArrayDeque<Call> calls, long now) {
         Call first = calls.peek();
-        return first == null ? FOREVER : first.deadline() - now;
+        return first == null ? FOREVER : first.deadline - now;
     }
 
     private void timeUp() {
@@ -213,7 +213,7 @@ final class PendingCalls {
         }
         Call first = late.peek();
         if (first != null) {
-            lookAt = listener.late(now, first.deadline(), late.size());
+            lookAt = listener.late(now, first.deadline, late.size());
         }
         watch();
     }

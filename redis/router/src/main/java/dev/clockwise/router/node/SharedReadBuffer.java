@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.wire.resp.Pieces;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;

@@ -53,7 +53,7 @@ final class BlockingCommands {
     }
 
     void serve(Command command, RoutingTable table) {
-        ClientSession session = command.client.session();
+        ClientSession session = command.session;
         byte[][] words = new byte[command.request.arguments()][];
         Arrays.setAll(words, i -> ByteBufUtil.getBytes(command.request.argument(i)));
         session.awaitReplies();

@@ -1,16 +1,22 @@
 package dev.clockwise.router.redis;
 
+import dev.clockwise.Node;
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A classified request on its way to its reply. Used in its client's event loop. */
 final class Command {
     final RedisClient client;
+    final ClientSession session;
     final CommandSpec spec;
     final Treatment treatment;
     final PendingReply pending;
@@ -30,10 +36,26 @@ final class Command {
 
     Command(RedisClient client, CommandSpec spec, Treatment treatment, Request request, PendingReply pending) {
         this.client = client;
+        this.session = client.session();
         this.spec = spec;
         this.treatment = treatment;
         this.request = request;
         this.pending = pending;
         this.number = ++client.lastCommand;
+    }
+
+    /** Answers it here, without a node. */
+    void answer(Consumer<RespWriter> values) {
+        pending.complete(client.writing(values));
+    }
+
+    /** Answers it here with a simple string. */
+    void answer(String word) {
+        answer(out -> out.simple(word));
+    }
+
+    /** Sends a call for it on the shared connection to a node. */
+    void send(Node node, Call call) {
+        session.send(client.to(node), call.countedAs(spec.kind()).markedIf(spec.isScript()));
     }
 }

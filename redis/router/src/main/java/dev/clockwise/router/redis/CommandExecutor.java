@@ -3,15 +3,12 @@ package dev.clockwise.router.redis;
 import dev.clockwise.Node;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.Pieces;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.Plan;
@@ -21,6 +18,7 @@ import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Gather;
 import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Pieces;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
 import java.util.Comparator;
@@ -41,12 +39,13 @@ import java.util.concurrent.CompletableFuture;
  * have ended or wait too. So the client's order is kept, and no other client waits. Used in that loop.
  */
 final class CommandExecutor {
+    final BlockingCommands blocking;
     private final FleetLoop loop;
     private final Planner planner;
     private final Scripts scripts;
     private final MoveWaits moveWaits;
     private final LocalCommands local;
-    private final BlockingCommands blocking;
+
     private final KeyListing listing;
     private final SubscriptionHub hub;
     /** The client that has waited longest is first. Its commands are in their order. */
@@ -63,10 +62,6 @@ final class CommandExecutor {
         this.hub = new SubscriptionHub(loop);
     }
 
-    BlockingCommands blocking() {
-        return blocking;
-    }
-
     /** Carries a command out by this table, and takes the caller's reference to its request. */
     void execute(Command command, RoutingTable table) {
         Request request = command.request;
@@ -78,7 +73,7 @@ final class CommandExecutor {
             }
             if (owner != null) {
                 // The common case needs no plan: the call takes the request's own frame.
-                send(command, command.client.to(owner), new Relay(command, table, request.frame()));
+                command.send(owner, new Relay(command, table, request.frame()));
             } else {
                 dispatch(command, table);
             }
@@ -89,7 +84,7 @@ final class CommandExecutor {
             keep(command);
             return;
         } catch (RefusedException refused) {
-            command.client.transaction().spoil();
+            command.client.transaction.spoil();
             command.pending.error(refused.error());
         } finally {
             if (owner == null) {
@@ -103,23 +98,23 @@ final class CommandExecutor {
     }
 
     private void dispatch(Command command, RoutingTable table) {
-        RedisClient client = command.client;
-        CommandSpec spec = command.spec;
-        Request request = command.request;
-        PendingReply pending = command.pending;
         switch (command.treatment) {
-            case KEYED, SPLIT, ANY, CHANNEL -> send(command, table, planner.plan(table, spec, request));
+            case KEYED, SPLIT, ANY, CHANNEL -> send(command, table, plan(command, table));
             case EVERY -> atEveryNode(command, table);
-            case SCAN -> listing.scan(client, table, request, pending);
+            case SCAN -> listing.scan(command, table);
             case ELEMENT_SCAN ->
-                ElementScans.send(
-                        client, planner.plan(table, spec, request).parts().get(0), pending);
-            case TRANSACTION -> client.transaction().serve(table, spec, request, pending);
+                ElementScans.send(command, plan(command, table).parts().get(0));
+            case TRANSACTION -> command.client.transaction.serve(command, table);
             case BLOCKING -> blocking.serve(command, table);
-            case SUBSCRIBE -> client.subscriptions().serve(hub, table, spec, request, pending);
-            case LOCAL -> local.serve(client, spec, request, pending);
-            case REFUSED -> throw new RefusedException(spec.refusal());
+            case SUBSCRIBE ->
+                command.client.subscriptions.serve(hub, table, command.spec, command.request, command.pending);
+            case LOCAL -> local.serve(command);
+            case REFUSED -> throw new RefusedException(command.spec.refusal());
         }
+    }
+
+    private Plan plan(Command command, RoutingTable table) {
+        return planner.plan(table, command.spec, command.request);
     }
 
     private void atEveryNode(Command command, RoutingTable table) {
@@ -127,15 +122,14 @@ final class CommandExecutor {
         // FIRST is for commands that change something: FLUSHALL, SCRIPT LOAD and the like.
         if (spec.gather() == Gather.FIRST || spec.name().equals("dbsize")) {
             Planner.awaitSwitch(table);
-            scripts.follow(command.client, table, spec, command.request);
+            scripts.follow(command, table);
         }
         switch (spec.name()) {
-            case "keys" -> listing.keys(command.client, table, command.request, command.pending);
-            case "randomkey" -> listing.randomKey(command.client, table, command.pending);
-            case "dbsize", "info" ->
-                KeyCounts.send(command.client, spec, planner.plan(table, spec, command.request), command.pending);
-            case "script|kill", "function|kill" -> kill(command, planner.plan(table, spec, command.request));
-            default -> send(command, table, planner.plan(table, spec, command.request));
+            case "keys" -> listing.keys(command, table);
+            case "randomkey" -> listing.randomKey(command, table);
+            case "dbsize", "info" -> KeyCounts.send(command, plan(command, table));
+            case "script|kill", "function|kill" -> kill(command, plan(command, table));
+            default -> send(command, table, plan(command, table));
         }
     }
 
@@ -145,24 +139,18 @@ final class CommandExecutor {
         if (plan.join() == Gather.NONE
                 && plan.parts().size() == 1
                 && first.followUps().isEmpty()) {
-            send(command, command.client.to(first.node()), new Relay(command, table, first.frame()));
+            command.send(first.node(), new Relay(command, table, first.frame()));
             return;
         }
         JoinedReply joined = joined(command, plan);
         for (int i = 0; i < plan.parts().size(); i++) {
             Plan.Part part = plan.parts().get(i);
-            NodeConnection connection = command.client.to(part.node());
+
             CompletableFuture<NodeConnection> sent = new CompletableFuture<>();
             part.followUps().forEach(followUp -> joined.waitFor(sent.thenCompose(followUp::after)));
-            send(command, connection, joined.call(i, part.frame(), isRead(command.spec)));
-            sent.complete(connection);
+            command.send(part.node(), joined.call(i, part.frame(), isRead(command.spec)));
+            sent.complete(command.client.to(part.node()));
         }
-    }
-
-    private static void send(Command command, NodeConnection connection, Call call) {
-        command.client
-                .session()
-                .send(connection, call.countedAs(command.spec.kind()).markedIf(command.spec.isScript()));
     }
 
     private static JoinedReply joined(Command command, Plan plan) {
@@ -181,7 +169,7 @@ final class CommandExecutor {
 
     /** Stops a script. That needs new connections, because the script may hold up a shared one. */
     private void kill(Command command, Plan plan) {
-        command.client.session().awaitReplies();
+        command.session.awaitReplies();
         JoinedReply joined = joined(command, plan);
         for (int i = 0; i < plan.parts().size(); i++) {
             Plan.Part part = plan.parts().get(i);
@@ -231,7 +219,7 @@ final class CommandExecutor {
         waiting.computeIfAbsent(command.client, none -> new TreeSet<>(Comparator.comparingLong(each -> each.number)))
                 .add(command);
         command.pending.whenDropped(() -> forget(command));
-        command.client.session().awaitReplies();
+        command.session.awaitReplies();
     }
 
     private void forget(Command command) {

@@ -2,12 +2,10 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -31,14 +29,10 @@ final class ElementScans {
     private ElementScans() {}
 
     /** Sends the only part of a plan. */
-    static void send(RedisClient client, Plan.Part part, PendingReply pending) {
-        JoinedReply reply = new JoinedReply(pending, replies -> forClient(client, part.node(), replies[0]), 1);
-
-        client.session()
-                .send(
-                        client.to(part.node()),
-                        reply.call(0, forServer(part.node(), part.frame()), true)
-                                .countedAs(CommandKind.READ));
+    static void send(Command command, Plan.Part part) {
+        JoinedReply reply =
+                new JoinedReply(command.pending, replies -> forClient(command.client, part.node(), replies[0]), 1);
+        command.send(part.node(), reply.call(0, forServer(part.node(), part.frame()), true));
     }
 
     /** The command with the server's own cursor. It takes the frame, and the caller owns the result. */

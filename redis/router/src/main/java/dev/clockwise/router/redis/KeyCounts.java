@@ -1,13 +1,11 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.InternalCommand;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Plan;
-import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -21,25 +19,26 @@ final class KeyCounts {
 
     private KeyCounts() {}
 
-    static void send(RedisClient client, CommandSpec spec, Plan plan, PendingReply pending) {
+    static void send(Command command, Plan plan) {
         int nodes = plan.parts().size();
-        JoinedReply joined = new JoinedReply(pending, replies -> join(client, spec, plan, replies), 2 * nodes);
+        JoinedReply joined = new JoinedReply(command.pending, replies -> join(command, plan, replies), 2 * nodes);
         for (int i = 0; i < nodes; i++) {
             Plan.Part part = plan.parts().get(i);
-            NodeConnection connection = client.to(part.node());
-            client.session().send(connection, joined.call(nodes + i, InternalCommand.frame("EXISTS", Fence.KEY), true));
-            client.session().send(connection, joined.call(i, part.frame(), true).countedAs(spec.kind()));
+            Call hasFence = joined.call(nodes + i, InternalCommand.frame("EXISTS", Fence.KEY), true);
+            command.session.send(command.client.to(part.node()), hasFence);
+            command.send(part.node(), joined.call(i, part.frame(), true));
         }
     }
 
-    private static ByteBuf join(RedisClient client, CommandSpec spec, Plan plan, ByteBuf[] replies) {
+    private static ByteBuf join(Command command, Plan plan, ByteBuf[] replies) {
+        RedisClient client = command.client;
         int nodes = plan.parts().size();
         long fences = IntStream.range(0, nodes)
                 .filter(i -> !RedisProtocol.isError(replies[i])
                         && ValueParser.parse(replies[nodes + i]) instanceof Value.Number found
                         && found.number() == 1)
                 .count();
-        ByteBuf all = ReplyJoins.join(spec, plan, Arrays.copyOf(replies, nodes), client);
+        ByteBuf all = ReplyJoins.join(command.spec, plan, Arrays.copyOf(replies, nodes), client);
         if (fences == 0 || RedisProtocol.isError(all)) {
             return all;
         }

@@ -2,19 +2,15 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
-import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.wire.command.CommandKind;
-import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -49,14 +45,15 @@ final class KeyListing {
         this.planner = planner;
     }
 
-    void scan(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+    void scan(Command command, RoutingTable table) {
+
         Planner.awaitSwitch(table);
         List<Node> nodes = Planner.everyNode(table);
         long cursor;
         try {
-            cursor = Long.parseUnsignedLong(request.argument(1).toString(StandardCharsets.US_ASCII));
+            cursor = Long.parseUnsignedLong(command.request.argument(1).toString(StandardCharsets.US_ASCII));
         } catch (NumberFormatException e) {
-            pending.error("ERR invalid cursor");
+            command.pending.error("ERR invalid cursor");
             return;
         }
 
@@ -65,17 +62,17 @@ final class KeyListing {
         int index = goesOn ? place : 0;
         long here = goesOn ? cursor >>> NODE_BITS : 0;
         ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer();
-        RespWriter out = new RespWriter(frame, RespWriter.RESP2).array(request.arguments());
-        for (int i = 0; i < request.arguments(); i++) {
+        RespWriter out = new RespWriter(frame, RespWriter.RESP2).array(command.request.arguments());
+        for (int i = 0; i < command.request.arguments(); i++) {
             if (i == 1) {
                 out.blob(Long.toString(here));
             } else {
-                out.blob(request.argument(i));
+                out.blob(command.request.argument(i));
             }
         }
-        JoinedReply reply = new JoinedReply(pending, replies -> translated(client, table, index, replies[0]), 1);
-        client.session()
-                .send(client.to(nodes.get(index)), reply.call(0, frame, true).countedAs(CommandKind.KEYLESS));
+        JoinedReply reply =
+                new JoinedReply(command.pending, replies -> translated(command.client, table, index, replies[0]), 1);
+        command.send(nodes.get(index), reply.call(0, frame, true));
     }
 
     private ByteBuf translated(RedisClient client, RoutingTable table, int index, ByteBuf reply) {
@@ -115,13 +112,13 @@ final class KeyListing {
         return firstNumber;
     }
 
-    void keys(RedisClient client, RoutingTable table, Request request, PendingReply pending) {
+    void keys(Command command, RoutingTable table) {
         Planner.awaitSwitch(table);
         List<Node> nodes = Planner.everyNode(table);
-        JoinedReply joined = new JoinedReply(pending, replies -> allVisible(client, table, replies), nodes.size());
+        JoinedReply joined =
+                new JoinedReply(command.pending, replies -> allVisible(command.client, table, replies), nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
-            Call call = joined.call(i, request.frame().retainedDuplicate(), true);
-            client.session().send(client.to(nodes.get(i)), call.countedAs(CommandKind.KEYLESS));
+            command.send(nodes.get(i), joined.call(i, command.request.frame().retainedDuplicate(), true));
         }
     }
 
@@ -147,11 +144,11 @@ final class KeyListing {
     }
 
     /** Draws a key at each node. If all that were drawn are hidden, it searches their nodes: nil must mean "no keys". */
-    void randomKey(RedisClient client, RoutingTable table, PendingReply pending) {
+    void randomKey(Command command, RoutingTable table) {
         Planner.awaitSwitch(table);
         List<NodeConnection> nodes =
-                Planner.everyNode(table).stream().map(client::to).toList();
-        client.session().awaitReplies();
+                Planner.everyNode(table).stream().map(command.client::to).toList();
+        command.session.awaitReplies();
         List<CompletableFuture<Value>> draws = nodes.stream()
                 .map(node -> InternalCommand.send(node, "RANDOMKEY"))
                 .toList();
@@ -169,27 +166,22 @@ final class KeyListing {
                 }
             }
             if (found.isEmpty() && problem != null) {
-                pending.error(InternalCommand.Failed.of(problem).error());
+                command.pending.error(InternalCommand.Failed.of(problem).error());
             } else {
-                chooseOrSearch(client, table, found, unclear, "0", pending);
+                chooseOrSearch(command, table, found, unclear, "0");
             }
         });
     }
 
     /** Replies with one of the keys found. If there is none, it scans on at the first of these nodes. */
     private void chooseOrSearch(
-            RedisClient client,
-            RoutingTable table,
-            List<Value> found,
-            List<NodeConnection> nodes,
-            String cursor,
-            PendingReply pending) {
+            Command command, RoutingTable table, List<Value> found, List<NodeConnection> nodes, String cursor) {
         if (!found.isEmpty()) {
             Value.Text key =
-                    (Value.Text) found.get(client.session().loop().random().nextInt(found.size()));
-            pending.complete(client.writing(out -> out.blob(key.bytes())));
-        } else if (nodes.isEmpty() || client.session().isClosed()) {
-            pending.complete(client.writing(RespWriter::nothing));
+                    (Value.Text) found.get(command.session.loop().random().nextInt(found.size()));
+            command.answer(out -> out.blob(key.bytes()));
+        } else if (nodes.isEmpty() || command.session.isClosed()) {
+            command.answer(RespWriter::nothing);
         } else {
             NodeConnection first = nodes.get(0);
             CompletableFuture<?> unused = InternalCommand.send(first, "SCAN", cursor, "COUNT", "1000")
@@ -199,15 +191,10 @@ final class KeyListing {
                         List<Value> keys = new ArrayList<>(((Value.Values) page.get(1)).values());
                         keys.removeIf(key -> !isVisible(table, first.node(), key));
                         chooseOrSearch(
-                                client,
-                                table,
-                                keys,
-                                nodes.subList(next.equals("0") ? 1 : 0, nodes.size()),
-                                next,
-                                pending);
+                                command, table, keys, nodes.subList(next.equals("0") ? 1 : 0, nodes.size()), next);
                     })
                     .exceptionally(problem -> {
-                        pending.error(InternalCommand.Failed.of(problem).error());
+                        command.pending.error(InternalCommand.Failed.of(problem).error());
                         return null;
                     });
         }

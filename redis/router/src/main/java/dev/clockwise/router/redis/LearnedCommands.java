@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
@@ -100,7 +101,7 @@ final class LearnedCommands {
             if (value instanceof Value.Values) {
                 learn(node, value);
             } else if (value instanceof Value.Error error) {
-                LOG.info("node {} reports no commands of its own: {}", node.quotedId(), line(error.text()));
+                LOG.info("node {} reports no commands of its own: {}", node.quotedId(), Failure.shown(error.text()));
             } else {
                 teachesNothing(node, "its answer was no list");
             }
@@ -112,11 +113,7 @@ final class LearnedCommands {
     }
 
     private static void teachesNothing(Node node, String why) {
-        LOG.warn("node {} teaches no commands beyond those of Redis 7: {}", node.quotedId(), line(why));
-    }
-
-    private static String line(String text) {
-        return text.replaceAll("\\p{Cntrl}+", " ");
+        LOG.warn("node {} teaches no commands beyond those of Redis 7: {}", node.quotedId(), Failure.shown(why));
     }
 
     private synchronized void learn(Node node, Value reply) {

@@ -1,6 +1,6 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
@@ -23,21 +23,21 @@ final class LocalCommands {
         this.login = login;
     }
 
-    void serve(RedisClient client, CommandSpec spec, Request request, PendingReply pending) {
-        switch (spec.name()) {
-            case "hello" -> login.hello(client, request, pending);
+    void serve(Command command) {
+        switch (command.spec.name()) {
+            case "hello" -> login.hello(command);
             case "select" -> {
-                requireDatabaseZero(request);
-                pending.complete(client.writing(out -> out.simple("OK")));
+                requireDatabaseZero(command.request);
+                command.answer("OK");
             }
-            case "auth" -> login.auth(client, request, pending);
-            case "client|setname" -> setName(client, request, pending);
-            case "reset" -> reset(client, pending);
+            case "auth" -> login.auth(command);
+            case "client|setname" -> setName(command);
+            case "reset" -> reset(command);
             case "quit" -> {
-                pending.complete(client.writing(out -> out.simple("OK")));
-                client.session().end();
+                command.answer("OK");
+                command.session.end();
             }
-            default -> pending.complete(client.writing(out -> answer(client, spec, request, out)));
+            default -> command.answer(out -> answer(command.client, command.spec, command.request, out));
         }
     }
 
@@ -48,10 +48,10 @@ final class LocalCommands {
             case "time" -> time(out);
             case "client|id" -> out.integer(client.session().id());
             case "client|getname" -> {
-                if (client.name().isEmpty()) {
+                if (client.name.isEmpty()) {
                     out.nothing();
                 } else {
-                    out.blob(client.name());
+                    out.blob(client.name);
                 }
             }
             case "client|setinfo" -> out.simple("OK");
@@ -70,20 +70,21 @@ final class LocalCommands {
         return spec.name().equals("reset") || spec.name().equals("quit");
     }
 
-    private static void reset(RedisClient client, PendingReply pending) {
+    private static void reset(Command command) {
+        RedisClient client = command.client;
         client.session().awaitReplies();
-        client.transaction().reset();
+        client.transaction.reset();
 
         client.version(RespWriter.RESP2);
-        client.name("");
+        client.name = "";
         client.session().requests().loggedIn(false);
-        client.subscriptions().leaveAll(() -> pending.complete(client.writing(out -> out.simple("RESET"))));
+        client.subscriptions.leaveAll(() -> command.answer("RESET"));
     }
 
     private static void ping(RedisClient client, Request request, RespWriter out) {
         if (request.arguments() > 2) {
             out.error("ERR wrong number of arguments for 'ping' command");
-        } else if (client.subscriptions().isConfined()) {
+        } else if (client.subscriptions.isConfined()) {
             out.array(2).blob("pong");
             out.blob(request.arguments() == 2 ? request.argument(1) : Unpooled.EMPTY_BUFFER);
         } else if (request.arguments() == 2) {
@@ -99,10 +100,10 @@ final class LocalCommands {
     }
 
     private static String line(RedisClient client) {
-        return "id=" + client.session().id() + " addr="
-                + client.session().sink().remoteAddress() + " laddr="
-                + client.session().sink().localAddress() + " name=" + client.name() + " resp=" + client.version()
-                + " in-flight=" + client.session().inFlight() + "\n";
+        ClientSession session = client.session();
+        return "id=" + session.id() + " addr=" + session.sink().remoteAddress() + " laddr="
+                + session.sink().localAddress() + " name=" + client.name + " resp=" + client.version() + " in-flight="
+                + session.inFlight() + "\n";
     }
 
     static void requireDatabaseZero(Request select) {
@@ -117,13 +118,13 @@ final class LocalCommands {
         return name.chars().allMatch(c -> c > ' ' && c < 127);
     }
 
-    private static void setName(RedisClient client, Request request, PendingReply pending) {
-        String name = request.argument(2).toString(StandardCharsets.UTF_8);
+    private static void setName(Command command) {
+        String name = command.request.argument(2).toString(StandardCharsets.UTF_8);
         if (!isName(name)) {
-            pending.error(NO_NAME);
+            command.pending.error(NO_NAME);
         } else {
-            client.name(name);
-            pending.complete(client.writing(out -> out.simple("OK")));
+            command.client.name = name;
+            command.answer("OK");
         }
     }
 }

@@ -1,13 +1,11 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 
 /** AUTH and HELLO: who a client is, and what it speaks. Passwords are neither kept nor reported. Thread-safe. */
 final class Login {
@@ -32,32 +30,29 @@ final class Login {
         };
     }
 
-    void auth(RedisClient client, Request request, PendingReply pending) {
+    void auth(Command command) {
+        Request request = command.request;
         if (request.arguments() > 3) {
-            pending.error("ERR syntax error");
+            command.pending.error("ERR syntax error");
         } else if (request.arguments() == 2 && !users.areRequired()) {
-            pending.error("ERR AUTH <password> called without any password configured for the default user."
+            command.pending.error("ERR AUTH <password> called without any password configured for the default user."
                     + " Are you sure your configuration is correct?");
         } else {
             boolean named = request.arguments() == 3;
             String user = named ? text(request, 1) : DEFAULT;
-            check(
-                    client,
-                    pending,
-                    user,
-                    password(request, named ? 2 : 1),
-                    () -> pending.complete(client.writing(out -> out.simple("OK"))));
+            check(command, user, password(request, named ? 2 : 1), () -> command.answer("OK"));
         }
     }
 
-    void hello(RedisClient client, Request request, PendingReply pending) {
-        int version = client.version();
-        String name = client.name();
+    void hello(Command command) {
+        Request request = command.request;
+        int version = command.client.version();
+        String name = command.client.name;
         String user = null;
         byte[] password = {};
         if (request.arguments() > 1) {
             if (!request.is(1, "2") && !request.is(1, "3")) {
-                pending.error(
+                command.pending.error(
                         text(request, 1).matches("-?[0-9]{1,18}")
                                 ? "NOPROTO unsupported protocol version"
                                 : "ERR Protocol version is not an integer or out of range");
@@ -72,91 +67,88 @@ final class Login {
             } else if (request.is(i, "setname") && i + 1 < request.arguments()) {
                 name = text(request, ++i);
                 if (!LocalCommands.isName(name)) {
-                    pending.error(LocalCommands.NO_NAME);
+                    command.pending.error(LocalCommands.NO_NAME);
                     return;
                 }
             } else {
-                pending.error("ERR Syntax error in HELLO option '" + text(request, i) + "'");
+                command.pending.error("ERR Syntax error in HELLO option '" + text(request, i) + "'");
                 return;
             }
         }
-        meet(client, pending, new Hello(version, name), user, password);
-    }
-
-    private record Hello(int version, String name) {}
-
-    private void meet(RedisClient client, PendingReply pending, Hello hello, @Nullable String user, byte[] password) {
+        int spoken = version;
+        String named = name;
+        Runnable welcome = () -> welcome(command, spoken, named);
         if (user != null) {
-            check(client, pending, user, password, () -> welcome(client, pending, hello));
-        } else if (!client.session().requests().isLoggedIn()) {
-            pending.error(
+            check(command, user, password, welcome);
+        } else if (!command.session.requests().isLoggedIn()) {
+            command.pending.error(
                     "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
                             + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
                             + " version at the same time");
         } else {
-            welcome(client, pending, hello);
+            welcome.run();
         }
     }
 
     /** Checks a password, elsewhere where that takes long: no request behind it is served meanwhile. */
-    private void check(RedisClient client, PendingReply pending, String user, byte[] password, Runnable right) {
+    private void check(Command command, String user, byte[] password, Runnable right) {
         if (!users.areRequired()) { // as the user "default" of a Redis without passwords
             if (user.equals(DEFAULT)) {
                 right.run();
             } else {
-                pending.error(WRONG);
+                command.pending.error(WRONG);
             }
             return;
         }
-        EventLoop loop = client.session().loop().loop();
-        users.check(user, password, client.session().sink().remoteAddress(), verdict -> {
+        EventLoop loop = command.session.loop().loop();
+        users.check(user, password, command.session.sink().remoteAddress(), verdict -> {
             if (loop.inEventLoop()) {
-                decided(client, pending, verdict, right);
+                decided(command, verdict, right);
             } else {
-                loop.execute(() -> decided(client, pending, verdict, right));
+                loop.execute(() -> decided(command, verdict, right));
             }
         });
-        client.session().awaitReplies();
+        command.session.awaitReplies();
     }
 
-    private static void decided(RedisClient client, PendingReply pending, Users.Verdict verdict, Runnable right) {
-        if (client.session().isClosed()) {
+    private static void decided(Command command, Users.Verdict verdict, Runnable right) {
+        if (command.session.isClosed()) {
             return;
         }
         switch (verdict) {
             case RIGHT -> {
-                client.session().requests().loggedIn(true);
+                command.session.requests().loggedIn(true);
                 right.run();
             }
-            case WRONG -> pending.error(WRONG);
+            case WRONG -> command.pending.error(WRONG);
             case BUSY -> {
-                pending.error("ERR too many clients log in at the same time: try again");
-                client.session().end();
+                command.pending.error("ERR too many clients log in at the same time: try again");
+                command.session.end();
             }
         }
     }
 
-    private static void welcome(RedisClient client, PendingReply pending, Hello hello) {
-        if (client.version() != hello.version) {
-            client.transaction().speak(hello.version);
+    private static void welcome(Command command, int version, String name) {
+        if (command.client.version() != version) {
+            command.client.transaction.speak(version);
         }
-        client.version(hello.version);
-        client.name(hello.name);
-        pending.complete(client.writing(out -> out.map(7)
+        command.client.version(version);
+        command.client.name = name;
+        command.answer(out -> out.map(7)
                 .blob("server")
                 .blob("redis")
                 .blob("version")
                 .blob("7.0.0")
                 .blob("proto")
-                .integer(client.version())
+                .integer(command.client.version())
                 .blob("id")
-                .integer(client.session().id())
+                .integer(command.session.id())
                 .blob("mode")
                 .blob("standalone")
                 .blob("role")
                 .blob("master")
                 .blob("modules")
-                .array(0)));
+                .array(0));
     }
 
     private static String text(Request request, int argument) {

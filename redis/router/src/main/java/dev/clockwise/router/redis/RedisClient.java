@@ -14,9 +14,10 @@ import java.util.function.Consumer;
 public final class RedisClient implements ClientSession.Handler {
     private final RedisCommands commands;
     private final ClientSession session;
-    private final Transaction transaction;
-    private final Subscriptions subscriptions;
-    private String name = "";
+    final Transaction transaction;
+    final Subscriptions subscriptions;
+    /** The name that the client gave itself; empty if none. */
+    String name = "";
     /** The version of the table when its last request was taken. A held one may leave later, but nothing follows it then. */
     long servedBy;
     /** The number of its last command. */
@@ -41,7 +42,7 @@ public final class RedisClient implements ClientSession.Handler {
 
     @Override
     public boolean isBlocked() {
-        return commands.executor.blocking().bytes(this) > 0;
+        return commands.executor.blocking.bytes(this) > 0;
     }
 
     @Override
@@ -61,7 +62,7 @@ public final class RedisClient implements ClientSession.Handler {
 
     @Override
     public void inputEnded() {
-        commands.executor.blocking().inputEnded(this);
+        commands.executor.blocking.inputEnded(this);
     }
 
     @Override
@@ -94,22 +95,5 @@ public final class RedisClient implements ClientSession.Handler {
 
     void version(int asked) {
         session.protocol(asked == RespWriter.RESP3 ? RedisProtocol.RESP3 : RedisProtocol.RESP2);
-    }
-
-    Transaction transaction() {
-        return transaction;
-    }
-
-    Subscriptions subscriptions() {
-        return subscriptions;
-    }
-
-    /** The name that the client gave itself; empty if none. */
-    String name() {
-        return name;
-    }
-
-    void name(String given) {
-        name = given;
     }
 }

@@ -47,7 +47,7 @@ public final class RedisCommands {
     }
 
     private void tableChanged(RoutingTable now) {
-        List.copyOf(here).forEach(client -> client.transaction().tableChanged(now));
+        List.copyOf(here).forEach(client -> client.transaction.tableChanged(now));
         executor.tableChanged(now);
     }
 
@@ -65,7 +65,7 @@ public final class RedisCommands {
     void left(RedisClient client) {
         here.remove(client);
         clients.remove(client);
-        executor.blocking().left(client);
+        executor.blocking.left(client);
     }
 
     /** See {@link ClientSession.Handler#serve}. */
@@ -73,7 +73,7 @@ public final class RedisCommands {
         RoutingTable table = loop.table();
         ClientSession session = client.session();
         CommandSpec spec = learned.table().find(request);
-        boolean queued = client.transaction().isOpen();
+        boolean queued = client.transaction.isOpen();
         Treatment treatment = spec == null
                 ? Treatment.REFUSED
                 : queued && !LocalCommands.isEnd(spec) ? Treatment.TRANSACTION : spec.treatment(request);
@@ -90,7 +90,7 @@ public final class RedisCommands {
         String refusal = spec == null ? unknown(session, request) : refusal(client, spec, request);
         if (spec == null || !refusal.isEmpty()) {
             request.release();
-            client.transaction().spoil();
+            client.transaction.spoil();
             pending.error(refusal);
             return true;
         }
@@ -111,10 +111,7 @@ public final class RedisCommands {
     private static boolean isServedAlone(CommandSpec spec, Treatment treatment) {
         return switch (treatment) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
-            case LOCAL ->
-                spec.name().equals("hello")
-                        || spec.name().equals("auth")
-                        || spec.name().equals("reset");
+            case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
             default -> false;
         };
     }
@@ -136,8 +133,6 @@ public final class RedisCommands {
         if (!client.session().requests().isLoggedIn() && !Login.isOpen(spec)) {
             return Login.REQUIRED;
         }
-        return spec.treatment() == Treatment.REFUSED
-                ? spec.refusal()
-                : client.subscriptions().refusal(spec);
+        return spec.treatment() == Treatment.REFUSED ? spec.refusal() : client.subscriptions.refusal(spec);
     }
 }

@@ -46,14 +46,8 @@ public final class RedisRouter implements AutoCloseable {
 
     /** Makes the part that serves the clients of one event loop. */
     public RedisCommands commands(FleetLoop loop, Admission admission) {
-        return new RedisCommands(
-                loop,
-                new Planner(loop, policy, admission.together()),
-                learned,
-                scripts,
-                clients,
-                admission,
-                fleet.waits());
+        Planner planner = new Planner(loop, policy, admission.together());
+        return new RedisCommands(loop, planner, learned, scripts, clients, admission, fleet.waits());
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */

@@ -1,7 +1,8 @@
 package dev.clockwise.router.redis;
 
+import static dev.clockwise.router.node.RedisProtocol.isError;
+
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.wire.command.CommandSpec;
@@ -85,10 +86,6 @@ final class ReplyJoins {
         return good.length == 0
                 ? replies[0].retainedDuplicate()
                 : InfoText.merged(good, replies.length - good.length, client);
-    }
-
-    private static boolean isError(ByteBuf reply) {
-        return RedisProtocol.RESP3.isError(reply);
     }
 
     private static ByteBuf number(ByteBuf[] replies, RedisClient client, LongBinaryOperator together) {

@@ -12,8 +12,6 @@ import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -81,19 +79,20 @@ final class Scripts implements TableWatcher {
     }
 
     /** A client changes something at every node. If that is a script or function, the nodes that a move brings get it too. */
-    void follow(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
-        if (spec.name().equals("script|load")) {
-            remember(request.argument(2));
-        } else if (spec.name().equals("script|flush")) {
+    void follow(Command command, RoutingTable table) {
+        if (command.spec.name().equals("script|load")) {
+            remember(command.request.argument(2));
+        } else if (command.spec.name().equals("script|flush")) {
             forgetAll();
-        } else if (!spec.name().startsWith("function|")) {
+        } else if (!command.spec.name().startsWith("function|")) {
             return;
         }
         for (Node node : table.joining()) {
             // The client's reply does not depend on a node that serves nothing yet.
-            client.to(node)
+            command.client
+                    .to(node)
                     .send(new OwnCall(
-                            request.frame().retainedDuplicate(),
+                            command.request.frame().retainedDuplicate(),
                             reply -> {},
                             failure -> loop.after(RETRY_NANOS, () -> carryUntilDone(table, node))));
         }

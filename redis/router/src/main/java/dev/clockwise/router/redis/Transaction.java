@@ -126,42 +126,43 @@ final class Transaction {
     }
 
     /** Serves a request that belongs to the transaction. The request stays the caller's. */
-    void serve(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
+    void serve(Command command, RoutingTable table) {
+        CommandSpec spec = command.spec;
         if (open) {
             switch (spec.name()) {
-                case "multi" -> pending.error("ERR MULTI calls can not be nested");
-                case "watch" -> pending.error("ERR WATCH inside MULTI is not allowed");
-                case "exec" -> exec(table, pending);
-                case "discard" -> cancel(pending);
-                default -> queue(table, spec, request, pending);
+                case "multi" -> command.pending.error("ERR MULTI calls can not be nested");
+                case "watch" -> command.pending.error("ERR WATCH inside MULTI is not allowed");
+                case "exec" -> exec(command, table);
+                case "discard" -> cancel(command);
+                default -> queue(command, table);
             }
         } else {
             switch (spec.name()) {
-                case "multi" -> multi(pending);
-                case "watch" -> watch(table, spec, request, pending);
-                case "unwatch" -> cancel(pending);
-                default -> pending.error("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
+                case "multi" -> multi(command);
+                case "watch" -> watch(command, table);
+                case "unwatch" -> cancel(command);
+                default -> command.pending.error("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
             }
         }
     }
 
-    private void multi(PendingReply pending) {
+    private void multi(Command command) {
         open = true;
-        answer(pending, "OK");
+        command.answer("OK");
     }
 
-    private void watch(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
-        Node at = nodeWith(table, spec, request);
+    private void watch(Command command, RoutingTable table) {
+        Node at = nodeWith(table, command);
         if (at == null) {
-            answer(pending, "OK");
+            command.answer("OK");
             return;
         }
         NodeConnection to = connected(at);
-        remember(at, spec, request);
+        remember(at, command);
         watching = true;
         version = table.version();
         client.session().awaitReplies();
-        Call call = new RelayedCall(pending, request.frame().retainedDuplicate(), false) {
+        Call call = new RelayedCall(command.pending, command.request.frame().retainedDuplicate(), false) {
             @Override
             protected void failed(Failure failure) {
                 to.abort(); // EXEC must not be done without it
@@ -172,13 +173,13 @@ final class Transaction {
     }
 
     /** A command between MULTI and EXEC. */
-    private void queue(RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
-        requireAllowed(spec, request);
-        remember(nodeWith(table, spec, request), spec, request);
-        bytes += request.frame().readableBytes() + OVERHEAD;
+    private void queue(Command command, RoutingTable table) {
+        requireAllowed(command.spec, command.request);
+        remember(nodeWith(table, command), command);
+        bytes += command.request.frame().readableBytes() + OVERHEAD;
         if (client.session().reserveOrEvict(0)) {
-            queued.add(new Queued(ByteBufUtil.getBytes(request.frame()), spec));
-            answer(pending, "QUEUED");
+            queued.add(new Queued(ByteBufUtil.getBytes(command.request.frame()), command.spec));
+            command.answer("QUEUED");
         }
     }
 
@@ -207,14 +208,14 @@ final class Transaction {
     }
 
     /** The same with the keys of one more command. */
-    private @Nullable Node nodeWith(RoutingTable table, CommandSpec spec, Request request) {
+    private @Nullable Node nodeWith(RoutingTable table, Command command) {
         Node before = node(table);
-        return moved ? null : planner.transactionNode(table, spec, request, before);
+        return moved ? null : planner.transactionNode(table, command.spec, command.request, before);
     }
 
-    private void remember(@Nullable Node at, CommandSpec spec, Request request) {
+    private void remember(@Nullable Node at, Command command) {
         node = at;
-        for (byte[] key : planner.keysOf(spec, request)) {
+        for (byte[] key : planner.keysOf(command.spec, command.request)) {
             keys.add(key);
             bytes += key.length + OVERHEAD;
         }
@@ -234,26 +235,26 @@ final class Transaction {
         return to;
     }
 
-    private void exec(RoutingTable table, PendingReply pending) {
+    private void exec(Command command, RoutingTable table) {
         try {
             Node at = spoiled ? null : node(table);
             if (spoiled) {
-                pending.error(DISCARDED);
+                command.pending.error(DISCARDED);
             } else if (moved && watching) {
-                pending.complete(client.writing(RespWriter::nothingOfArray));
+                command.answer(RespWriter::nothingOfArray);
             } else if (moved) {
-                pending.error("EXECABORT Transaction discarded because its keys are no longer at one node:"
+                command.pending.error("EXECABORT Transaction discarded because its keys are no longer at one node:"
                         + " nothing was done; give them the same hash tag");
             } else if (at != null) {
-                send(connected(at), pending);
+                send(connected(at), command.pending);
             } else if (queued.isEmpty()) {
-                pending.complete(client.writing(out -> out.array(0)));
+                command.answer(out -> out.array(0));
             } else {
                 Planner.awaitSwitch(table);
-                send(connected(planner.anyNode()), pending);
+                send(connected(planner.anyNode()), command.pending);
             }
         } catch (RefusedException refused) {
-            pending.error(DISCARDED + " " + refused.error());
+            command.pending.error(DISCARDED + " " + refused.error());
         }
         reset();
     }
@@ -364,9 +365,9 @@ final class Transaction {
     }
 
     /** DISCARD or UNWATCH. The reply waits until the connection is back, so that the client's next WATCH can use it. */
-    private void cancel(PendingReply pending) {
+    private void cancel(Command command) {
         client.session().awaitReplies();
-        unpin(() -> answer(pending, "OK"));
+        unpin(() -> command.answer("OK"));
         reset();
     }
 
@@ -429,10 +430,6 @@ final class Transaction {
             to.send(new OwnCall(
                     InternalCommand.frame("HELLO", Integer.toString(protocol)), reply -> {}, failure -> to.abort()));
         }
-    }
-
-    private void answer(PendingReply pending, String word) {
-        pending.complete(client.writing(out -> out.simple(word)));
     }
 
     /** The client is gone. */

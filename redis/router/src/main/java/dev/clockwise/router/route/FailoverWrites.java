@@ -3,7 +3,6 @@ package dev.clockwise.router.route;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
@@ -153,14 +152,10 @@ final class FailoverWrites {
 
     /** Deletes at a stand-in what was written there. */
     CompletableFuture<Void> forget(FleetLoop loop, Node standIn) {
-        return mustWait(loop.table()) ? later() : delete(loop.to(standIn), written(Set.of(standIn.id())));
+        return loop.table().isSwitching() ? later() : delete(loop.to(standIn), written(Set.of(standIn.id())));
     }
 
     /** During the switch a mover would not see that a moving key is deleted. */
-    private static boolean mustWait(RoutingTable table) {
-        return table.isSwitching();
-    }
-
     private static CompletableFuture<Void> later() {
         return CompletableFuture.failedFuture(new IllegalStateException("a move switches just now"));
     }
@@ -194,7 +189,7 @@ final class FailoverWrites {
 
     /** Deletes at the node itself what was written anywhere, or all that it has if that is not known. */
     CompletableFuture<Void> forgetAll(FleetLoop loop, Node returning) {
-        if (mustWait(loop.table())) {
+        if (loop.table().isSwitching()) {
             return later();
         }
         NodeConnection connection = loop.to(returning);

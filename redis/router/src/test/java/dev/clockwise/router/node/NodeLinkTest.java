@@ -6,7 +6,6 @@ import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
-import io.netty.util.concurrent.Ticker;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
@@ -50,12 +49,7 @@ class NodeLinkTest {
             Losses losses = new Losses();
             EmbeddedChannel channel = new EmbeddedChannel();
             NodeLink link = new NodeLink(
-                    losses,
-                    new LoopFlush(channel.eventLoop()),
-                    RedisProtocol.RESP2,
-                    Limits.DEFAULT,
-                    Memory.UNBOUNDED,
-                    Ticker.systemTicker());
+                    losses, new LoopFlush(channel.eventLoop()), RedisProtocol.RESP2, Limits.DEFAULT, Memory.UNBOUNDED);
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
             assertThat(losses.why).containsExactly("TLS with it failed: Received fatal alert: certificate_required");

@@ -80,10 +80,11 @@ class CommandExecutorTest {
         try (TestFleet fleet = TestFleet.of(
                         folder,
                         List.of(silent.getLocalPort()),
-                        options -> FleetOptions.of(options.nodes()
-                                        .withConnectTimeout(patient)
-                                        .withReplyTimeout(patient))
-                                .plus(options.events().get(0)));
+                        options -> new FleetOptions(
+                                options.nodes().withConnectTimeout(patient).withReplyTimeout(patient),
+                                options.policy(),
+                                options.checks(),
+                                options.events()));
                 TestClient client = fleet.talk()) {
             client.send(bytes(String.join("\r\n", lines) + "\r\n"));
             await().until(() -> fleet.requests() == lines.length);

@@ -40,6 +40,10 @@ final class SmallRouter implements AutoCloseable {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
+                        // As the launcher starts a router.
+                        "-XX:+UseSerialGC",
+                        "-Xms32m",
+                        "-Xmn16m",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-cp",
                         Objects.requireNonNull(System.getProperty("java.class.path")),

@@ -1,4 +1,4 @@
-package dev.clockwise.router.node;
+package dev.clockwise.wire.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

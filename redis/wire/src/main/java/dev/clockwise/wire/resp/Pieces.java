@@ -1,4 +1,4 @@
-package dev.clockwise.router.node;
+package dev.clockwise.wire.resp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

@@ -1,9 +1,10 @@
-package dev.clockwise.router.node;
+package dev.clockwise.wire.resp;
 
-import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The mark is an unknown command, whose name Redis repeats in its error. PING would not do: a node can refuse it with
  * BUSY, LOADING or NOPERM, and a script can forge those.
+ *
+ * @hidden internal
  */
-final class EndMarks {
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public final class EndMarks {
     private static final String SECRET = UUID.randomUUID().toString().replace("-", "");
 
     private final ReplyReader reader;
@@ -28,23 +32,23 @@ final class EndMarks {
     private boolean markIsNext;
     private boolean behindError;
 
-    EndMarks(ReplyReader reader) {
+    /** Marks for the replies of this reader. */
+    public EndMarks(ReplyReader reader) {
         this.reader = reader;
     }
 
     /** The command to send behind the call of this number. */
-    ByteBuf mark(long call) {
+    public ByteBuf mark(long call) {
         marked.add(call);
-        return InternalCommand.frame(name(call));
+        return RequestReader.request(ByteBufAllocator.DEFAULT, name(call)).frame();
     }
 
-    private static String name(long call) {
-        return "clockwise-end-" + call + "-" + SECRET;
+    private static byte[] name(long call) {
+        return ("clockwise-end-" + call + "-" + SECRET).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The next reply that is no mark; null if it has not arrived yet. */
-    @Nullable
-    ByteBuf next(ByteBuf bytes) {
+    public @Nullable ByteBuf next(ByteBuf bytes) {
         if (markIsNext && !(behindError ? dropUpToMark(bytes) : dropReply(bytes))) {
             return null;
         }
@@ -70,7 +74,7 @@ final class EndMarks {
     }
 
     private boolean dropUpToMark(ByteBuf bytes) {
-        byte[] mark = InternalCommand.bytes(name(replies));
+        byte[] mark = name(replies);
         int found = ByteBufUtil.indexOf(Unpooled.wrappedBuffer(mark), bytes.slice());
         if (found < 0) {
             bytes.skipBytes(Math.max(0, bytes.readableBytes() - mark.length));
