@@ -85,7 +85,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        outgoing.close();
+        outgoing.clear();
         if (gone && !session.isClosed()) {
             session.inputEnded();
         } else {

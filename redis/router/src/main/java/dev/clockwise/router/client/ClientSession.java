@@ -33,8 +33,8 @@ public final class ClientSession {
         /** Whether messages may come at any time. */
         boolean isListening();
 
-        /** A reply is complete. Others may be leaving, so nothing may be served here. */
-        void replied();
+        /** Fewer commands are unanswered now. Replies may be leaving, so nothing may be served here. */
+        void progressed();
 
         /** The client is above its rate, and waits. */
         void throttled();
@@ -223,6 +223,7 @@ public final class ClientSession {
         replies.dropFrom(pending);
         flow.replied(bytes, false);
         awaitReplies();
+        handler.progressed();
         memory.count();
     }
 
@@ -232,7 +233,7 @@ public final class ClientSession {
         boolean pipelinedRead = pending.mayBePostponed();
         replies.complete(pending, reply);
         flow.replied(bytes, pipelinedRead);
-        handler.replied();
+        handler.progressed();
         if (ending && inFlight() == 0) {
             finish();
         } else if (wasFull && !isFull()) {

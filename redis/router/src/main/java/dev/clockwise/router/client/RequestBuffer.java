@@ -56,8 +56,8 @@ public final class RequestBuffer {
             last.writeBytes(bytes);
             bytes.release();
         } else if (last == null || room.test(bytes.capacity())) {
-            later.add(bytes);
-            laterBytes += bytes.capacity();
+            later.add(Pieces.roomy(bytes));
+            laterBytes += later.getLast().capacity();
         } else {
             bytes.release();
         }
@@ -102,7 +102,7 @@ public final class RequestBuffer {
 
     /** How much memory it holds, in bytes. */
     long bytes() {
-        return unread.capacity() + laterBytes + reader.heldBytes();
+        return Pieces.ownWeight(unread) + laterBytes + reader.heldBytes();
     }
 
     /** Whether bytes of a request are there that is not whole, once all that are have been read. */

@@ -94,11 +94,10 @@ public final class Fleet implements AutoCloseable {
     }
 
     private void returned(Node node, @Nullable Throwable problem) {
-        if (problem == null) {
-            state.report(node, health -> health.returned(true, "what was written elsewhere meanwhile is forgotten"));
-        } else {
-            state.report(node, health -> health.returned(false, "it could not be made ready: " + problem.getMessage()));
-        }
+        String why = problem == null
+                ? "what was written elsewhere meanwhile is forgotten"
+                : "it could not be made ready: " + problem.getMessage();
+        state.report(node, health -> health.returned(problem == null, why));
     }
 
     /** What the source reports. */

@@ -268,7 +268,7 @@ public final class FleetLoop {
 
     /** What is to be flushed in this loop. */
     public LoopFlush flush() {
-        return dialer.turn();
+        return dialer.flush();
     }
 
     /** From now on a watcher hears of each new table, in this loop, before a command is planned by it. From any thread. */

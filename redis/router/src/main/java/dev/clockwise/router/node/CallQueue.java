@@ -60,7 +60,7 @@ final class CallQueue implements PendingCalls.Listener {
 
     /** Sends a call, fails it, or lets it wait. Returns whether it waits. */
     boolean add(Call call, boolean refused) {
-        long now = dialer.turn().nanoTime();
+        long now = dialer.flush().nanoTime();
         call.begin(meter, now, name.present());
         call.deadline = now + patience;
         if (refused) {

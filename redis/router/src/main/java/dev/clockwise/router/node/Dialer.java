@@ -68,7 +68,7 @@ public final class Dialer {
     }
 
     /** The present turn of the loop. */
-    public LoopFlush turn() {
+    public LoopFlush flush() {
         return flush;
     }
 

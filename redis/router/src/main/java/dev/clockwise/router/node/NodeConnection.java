@@ -296,7 +296,8 @@ public final class NodeConnection {
             Handshake begun = new Handshake(errors.address(), name, call -> queue.sendAhead(opened, call));
             handshake = begun;
             CompletableFuture<?> unused = begun.run(protocol, queue.oldestRoute(versions), dialer.lastStep())
-                    .thenAccept(result -> afterHandshake(opened, begun, result));
+                    .thenAccept(result -> afterHandshake(opened, begun, result))
+                    .exceptionally(opened::failed);
         }
 
         @Override

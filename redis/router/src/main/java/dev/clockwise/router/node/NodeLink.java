@@ -119,7 +119,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     void close() {
         over = true;
         if (outgoing != null) {
-            outgoing.close();
+            outgoing.clear();
         }
         if (channel != null) {
             Future<?> unused = channel.close();
@@ -233,15 +233,22 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
+        failed(thrown);
+    }
+
+    /** Ends it for an exception. */
+    @Nullable
+    Void failed(Throwable thrown) {
         if (thrown instanceof SSLException || thrown.getCause() instanceof SSLException) {
             // In TLS 1.3 the node may refuse the router's certificate, or the lack of it, after the handshake.
             lose(tlsFailure(thrown instanceof SSLException ? thrown : thrown.getCause()));
-            return;
+        } else {
+            if (thrown instanceof RuntimeException) {
+                LOG.error("a fault of the router in a connection to a node", thrown);
+            }
+            lose(new Cause(thrown instanceof IOException ? Cause.Kind.CUT : Cause.Kind.OTHER, words(thrown)));
         }
-        if (thrown instanceof RuntimeException) {
-            LOG.error("a fault of the router in a connection to a node", thrown);
-        }
-        lose(new Cause(thrown instanceof IOException ? Cause.Kind.CUT : Cause.Kind.OTHER, words(thrown)));
+        return null;
     }
 
     static Cause tlsFailure(@Nullable Throwable cause) {

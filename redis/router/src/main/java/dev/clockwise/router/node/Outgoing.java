@@ -32,6 +32,7 @@ public final class Outgoing {
     /** Pieces of up to so many bytes are copied. */
     public static final int SMALL = 2 << 10;
 
+    private static final int FEW = 128;
     private static final int BATCH = 64 << 10;
     private static final FastThreadLocal<ByteBuffer> BUFFER = new FastThreadLocal<>() {
         @Override
@@ -43,13 +44,13 @@ public final class Outgoing {
     private final Channel channel;
     private final @Nullable Socket socket;
     private final LoopFlush loop;
-    private final List<byte[]> pieces = new ArrayList<>();
+    private List<byte[]> pieces = new ArrayList<>();
     private int gathered;
     private boolean dirty;
     /** Whether Netty's queue may hold bytes. Asking it costs more than the rest of a small write. */
     private boolean queued;
 
-    /** The channel's TLS handler must be in place. Nobody else may write to the channel. */
+    /** The channel's TLS handler must be in place, and nobody else may write. A plain socket also gets the {@link SharedReadBuffer}. */
     public Outgoing(Channel channel, LoopFlush loop) {
         this.channel = channel;
         this.loop = loop;
@@ -123,20 +124,16 @@ public final class Outgoing {
             batch.put(pieces.get(i));
         }
         batch.flip();
-        close();
+        clear();
         if (now && socket != null && socket.isOpen() && unwritten() == 0) {
-            batch.position(sent(socket, batch));
+            try {
+                batch.position(socket.sendAddress(Buffer.memoryAddress(batch), 0, batch.limit()));
+            } catch (IOException ignored) {
+                // Netty's own write fails too, and reports it.
+            }
         }
         if (batch.hasRemaining()) {
             enqueue(channel.alloc().ioBuffer(batch.remaining()).writeBytes(batch));
-        }
-    }
-
-    private static int sent(Socket socket, ByteBuffer bytes) {
-        try {
-            return socket.sendAddress(Buffer.memoryAddress(bytes), 0, bytes.limit());
-        } catch (IOException broken) {
-            return 0; // Netty's own write fails too, and reports it
         }
     }
 
@@ -151,7 +148,8 @@ public final class Outgoing {
     }
 
     /** Forgets what has not left. */
-    public void close() {
+    public void clear() {
+        pieces = pieces.size() > FEW ? new ArrayList<>() : pieces; // an idle connection keeps no long list
         pieces.clear();
         gathered = 0;
     }

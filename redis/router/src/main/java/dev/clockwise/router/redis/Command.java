@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A classified request on its way to its reply. Used in its client's event loop. */
 final class Command {
+
     final RedisClient client;
     final ClientSession session;
     final CommandSpec spec;

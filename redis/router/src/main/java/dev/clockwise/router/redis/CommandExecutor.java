@@ -91,6 +91,9 @@ final class CommandExecutor {
                 request.release();
             }
         }
+        if (command.unsent == null) {
+            request.trim(); // nobody counts its index while it is in flight
+        }
         if (command.heldAt.isPresent()) {
             moveWaits.add(loop.nanoTime() - command.heldAt.getAsLong());
             command.heldAt = OptionalLong.empty();
@@ -193,10 +196,9 @@ final class CommandExecutor {
 
         @Override
         protected void failed(Failure failure) {
-            if (failure.kind() == Failure.Kind.DOWN
-                    && command.unsent == null
-                    && loop.isOutdated(table)
-                    && !loop.isClosed()) {
+            boolean mayRetry =
+                    failure.kind() == Failure.Kind.DOWN && command.unsent == null && command.request.hasArguments();
+            if (mayRetry && loop.isOutdated(table) && !loop.isClosed()) {
                 command.unsent = failure;
                 retry(command);
             } else {

@@ -51,7 +51,7 @@ public final class RedisClient implements ClientSession.Handler {
     }
 
     @Override
-    public void replied() {
+    public void progressed() {
         commands.executor.resumeSoon(this);
     }
 

@@ -135,17 +135,13 @@ final class Scripts implements TableWatcher {
     @Override
     public void changed(RoutingTable now) {
         RoutingTable before = present;
-        List<Node> joined = joining(now);
+        List<Node> joined = now.activeOrJoining().stream()
+                .filter(node -> !needsScripts(node))
+                .toList();
         present = now;
         runs.keySet().retainAll(now.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
         joined.forEach(this::connected);
         joined.forEach(node -> carryUntilDone(before, node));
-    }
-
-    private List<Node> joining(RoutingTable next) {
-        return next.activeOrJoining().stream()
-                .filter(node -> !needsScripts(node))
-                .toList();
     }
 
     private boolean needsScripts(Node node) {

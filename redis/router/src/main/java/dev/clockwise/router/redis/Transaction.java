@@ -138,17 +138,15 @@ final class Transaction {
             }
         } else {
             switch (spec.name()) {
-                case "multi" -> multi(command);
+                case "multi" -> {
+                    open = true;
+                    command.answer("OK");
+                }
                 case "watch" -> watch(command, table);
                 case "unwatch" -> cancel(command);
                 default -> command.pending.error("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
             }
         }
-    }
-
-    private void multi(Command command) {
-        open = true;
-        command.answer("OK");
     }
 
     private void watch(Command command, RoutingTable table) {

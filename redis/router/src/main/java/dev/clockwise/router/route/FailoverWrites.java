@@ -155,7 +155,7 @@ final class FailoverWrites {
         return loop.table().isSwitching() ? later() : delete(loop.to(standIn), written(Set.of(standIn.id())));
     }
 
-    /** During the switch a mover would not see that a moving key is deleted. */
+    /** Deletes must wait during the switch, because a mover would not see them. */
     private static CompletableFuture<Void> later() {
         return CompletableFuture.failedFuture(new IllegalStateException("a move switches just now"));
     }

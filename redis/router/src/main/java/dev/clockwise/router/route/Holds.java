@@ -27,13 +27,9 @@ public final class Holds implements KeyPolicy {
 
     @Override
     public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
-        if (mustWait(table, key, use)) {
+        if ((table.isSwitching() || (use != Use.READ && table.revision().isHeld(key))) && table.moves(key)) {
             return table.isOverdue() ? new Route.Refused(OVERDUE) : HELD;
         }
         return others.route(table, owner, key, use);
-    }
-
-    private static boolean mustWait(RoutingTable table, byte[] key, Use use) {
-        return (table.isSwitching() || (use != Use.READ && table.revision().isHeld(key))) && table.moves(key);
     }
 }

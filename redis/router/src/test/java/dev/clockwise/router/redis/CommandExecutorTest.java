@@ -7,9 +7,12 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Descriptors;
+import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
@@ -26,6 +29,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.Ticker;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -33,12 +37,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,6 +118,53 @@ class CommandExecutorTest {
         assertThat(replies.get(0)).startsWith("-NODEDOWN").endsWith("nothing was sent");
         assertThat(replies.subList(1, 3)).containsExactly("+PONG", ":1");
         assertThat(direct.ask("LRANGE k 0 -1")).isEqualTo("*1\r\n$4\r\nlate\r\n");
+    }
+
+    /** A router with so little memory that a reply of 300 KB is a backlog. */
+    private static final class SmallFleet extends TestFleet {
+        SmallFleet(Path folder, Topology first) throws IOException {
+            super(folder, first);
+            EventLoops loops = EventLoops.start("small", 1, Descriptors.unlimited(), new Memory(8 << 20));
+            closeLater(loops::close);
+            FleetOptions usual = options(Duration.ofMinutes(1));
+            FleetOptions patient = new FleetOptions(
+                    usual.nodes().withConnectTimeout(Duration.ofMinutes(1)),
+                    usual.policy(),
+                    usual.checks(),
+                    usual.events());
+            RedisRouter router = new RedisRouter(openSource(), loops, patient, STAND_IN_LIFE);
+            closeLater(router::close);
+            attach(router, 0);
+        }
+    }
+
+    @Test
+    void aWaitingCommandGoesOnWhenTheReadBehindItIsPostponed() throws Exception {
+        Node b = TestFleet.node('b', server.port());
+        Replies replies = new Replies();
+        try (TestFleet fleet = new SmallFleet(folder, Topology.of(TestFleet.node('a', silent.getLocalPort()), b))) {
+            Map<String, String> keyOf = new HashMap<>();
+            IntStream.range(0, 100).forEach(i -> keyOf.put(fleet.owner("k" + i), "k" + i));
+            direct.ask("SETRANGE " + keyOf.get("b") + " 300000 x");
+            FleetLoop loop = fleet.router().fleet().controlLoop();
+            ClientSession session = loop.loop()
+                    .submit(() -> fleet.router().commands(loop, Admission.OPEN).open(Limits.DEFAULT, replies))
+                    .get();
+            server.signal("STOP");
+            try {
+                byte[] pipeline = bytes("SET " + keyOf.get("a") + " 1\r\nGET " + keyOf.get("b") + "\r\n");
+                loop.loop()
+                        .submit(() -> session.received(Unpooled.wrappedBuffer(pipeline)))
+                        .get();
+                fleet.serve(fleet.revision()
+                        .then(Topology.of(TestFleet.node('a', server.port()), b).withEpoch(2)));
+            } finally {
+                server.signal("CONT");
+            }
+            await().until(() -> replies.all.size() == 2);
+            assertThat(replies.all.get(0)).startsWith("-NODEDOWN");
+            assertThat(replies.all.get(1)).startsWith("$300001");
+        }
     }
 
     /** Gives the key x follow-up work, and notes for which keys a route is asked. */

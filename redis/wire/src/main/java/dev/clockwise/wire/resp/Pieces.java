@@ -15,6 +15,8 @@ public final class Pieces {
     /** One read from a socket has so many bytes at most. */
     public static final int READ = 64 << 10;
 
+    private static final int FEW = 2 << 10;
+
     private Pieces() {}
 
     /** How far a buffer should grow for a frame that has at least {@code expected} bytes and at most {@code limit}. */
@@ -36,6 +38,21 @@ public final class Pieces {
     public static int weight(ByteBuf bytes) {
         ByteBuf whole = bytes.unwrap();
         return whole == null ? bytes.capacity() : weight(whole);
+    }
+
+    /** The same for bytes that were just read. While the event loop shares the buffer, only they count. */
+    public static int ownWeight(ByteBuf unread) {
+        return unread.capacity() == READ && unread.refCnt() > 1 ? unread.readableBytes() : unread.capacity();
+    }
+
+    /** A few bytes in a small buffer with room for more, so that they do not keep a read buffer. Owns what it is given. */
+    public static ByteBuf roomy(ByteBuf bytes) {
+        if (bytes.readableBytes() > FEW || bytes.capacity() <= FEW) {
+            return bytes;
+        }
+        ByteBuf copy = ByteBufAllocator.DEFAULT.ioBuffer(FEW).writeBytes(bytes);
+        bytes.release();
+        return copy;
     }
 
     /** The same bytes, fit for waiting: a copy if they fill less than half of their buffer. Owns what it is given. */

@@ -11,9 +11,11 @@ import io.netty.buffer.ByteBuf;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Request {
 
+    private static final int MANY = 512;
+
     private final ByteBuf frame;
     /** Where each argument starts in the frame, and where it ends, by turns. */
-    private final int[] bounds;
+    private int[] bounds;
 
     private final int arguments;
 
@@ -68,6 +70,16 @@ public final class Request {
             }
         }
         return true;
+    }
+
+    /** Frees the places of the arguments, if they are many: they can weigh more than the frame. Then only the frame is of use. */
+    public void trim() {
+        bounds = arguments > MANY ? new int[0] : bounds;
+    }
+
+    /** Whether its arguments can still be read. */
+    public boolean hasArguments() {
+        return bounds.length > 0;
     }
 
     /** Lets go of the frame. */

@@ -47,4 +47,16 @@ class PiecesTest {
         assertThat(joined.readableBytes()).isEqualTo(1500);
         joined.release();
     }
+
+    @Test
+    void aFewBytesAreNotChargedAWholeReadBuffer() {
+        ByteBuf shared =
+                ByteBufAllocator.DEFAULT.ioBuffer(Pieces.READ).writeZero(10).retain();
+        assertThat(Pieces.ownWeight(shared)).isEqualTo(10);
+        ByteBuf kept = Pieces.roomy(shared);
+        assertThat(kept.readableBytes()).isEqualTo(10);
+        assertThat(Pieces.ownWeight(kept)).isEqualTo(2048);
+        assertThat(Pieces.ownWeight(shared)).isEqualTo(Pieces.READ);
+        assertThat(shared.release() && kept.release()).isTrue();
+    }
 }
