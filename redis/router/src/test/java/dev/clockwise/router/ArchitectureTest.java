@@ -4,10 +4,12 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.ModuleArchitecture;
+import dev.clockwise.wire.command.CommandKind;
 import io.netty.bootstrap.Bootstrap;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -55,6 +57,17 @@ class ArchitectureTest extends ModuleArchitecture {
                         "javax.net.ssl",
                         "org.jspecify.annotations",
                         "org.slf4j"));
+    }
+
+    @Test
+    void nodesFleetAndClientsKnowNoCommands() {
+        noClasses()
+                .that(resideInAnyPackage("..router.node", "..router.fleet", "..router.client"))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("..wire.command")
+                        .and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind.class)))
+                        .and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind[].class))))
+                .check(classes);
     }
 
     @Test

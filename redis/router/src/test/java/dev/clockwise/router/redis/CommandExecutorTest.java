@@ -167,6 +167,15 @@ class CommandExecutorTest {
         }
     }
 
+    /** The places of its arguments are freed while it is in flight, so it cannot be planned again. */
+    @ParameterizedTest
+    @ValueSource(ints = {512, 513})
+    void onlyACommandOfFewArgumentsIsRetried(int arguments) throws Exception {
+        assertThat(repliesAfterNewAddress("RPUSH k" + " v".repeat(arguments - 2))
+                        .get(0))
+                .startsWith(arguments == 512 ? ":510" : "-NODEDOWN");
+    }
+
     /** Gives the key x follow-up work, and notes for which keys a route is asked. */
     private static final class FollowedUp implements KeyPolicy {
         private final CompletableFuture<String> work = new CompletableFuture<>();
