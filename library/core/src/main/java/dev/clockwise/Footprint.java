@@ -4,7 +4,8 @@ package dev.clockwise;
  * What a placement holds in memory, known before it is built.
  *
  * @param points how many points, or cells of a table, it has
- * @param bytes the bytes of its lookup arrays; nodes and ids are not counted
+ * @param bytes the bytes of its lookup arrays; nodes and ids are not counted, nor the lists that {@linkplain
+ *     dev.clockwise.placement.Slots slots} without replicas keep once they are asked for one
  */
 public record Footprint(long points, long bytes) {
 

@@ -158,9 +158,12 @@ public interface Placement {
     }
 
     /**
-     * Writes the preference list of the key that is a range of bytes, of as many copies as the array has room for, and returns how many nodes that are; what the array holds behind them stays. Allocates nothing in placements by rings,
-     * maglev and modulo where {@code owner} does not, nor in those {@linkplain #withLists with lists} of that many
-     * copies.
+     * Writes the preference list of the key that is a range of bytes, of as many copies as the array has room for, and
+     * returns how many nodes that are; what the array holds behind them stays.
+     *
+     * <p>Where {@code owner} allocates nothing, neither does this in rings, maglev and modulo, nor for lists that are
+     * {@linkplain #withLists kept}. The same holds in slots and slot tables for up to as many copies as the
+     * topology has {@linkplain Topology#replicas replicas}.
      */
     default int owners(byte[] bytes, int offset, int length, Node[] into) {
         return owners(bytes, offset, length, into.length).copyInto(into);
@@ -188,8 +191,9 @@ public interface Placement {
     }
 
     /**
-     * This placement with the preference list of so many copies kept for each cell: {@link #owners(byte[], int, int,
-     * Node[])} into an array of that length then reads it and walks nowhere. Other lists are worked out as before.
+     * This placement with the preference list of so many copies kept for each cell: {@code owners} of up to that many
+     * copies then reads it and walks nowhere. Longer lists are worked out as before. Slots {@linkplain
+     * dev.clockwise.placement.Slots keep short lists} without this call, each from its first use on.
      *
      * <p>O(cells) lists to build; beside this placement 2 bytes a copy and cell, 4 over more than 65,535 nodes, as {@link
      * #footprint()} then reports. {@link #changedTo} keeps lists too.

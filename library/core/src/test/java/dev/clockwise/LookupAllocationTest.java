@@ -8,7 +8,9 @@ import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.placement.SlotsRule;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Promise 8: a lookup by a numeric hash in a narrow space allocates nothing. */
@@ -104,6 +107,51 @@ class LookupAllocationTest {
         int[] listed = {0};
         assertThat(allocated(() -> listed[0] += kept.owners(key, into))).isLessThan(LOOKUPS);
         assertThat(listed[0]).isEqualTo(6 * LOOKUPS);
+    }
+
+    /** As a router asks: ever new keys, the first use of each slot included, also after a change. */
+    @ParameterizedTest
+    @CsvSource({"0, 2", "0, 3", "2, 3", "7, 5", "7, 12"})
+    void ofTheListsOfReplicas(int zones, int replicas) {
+        List<Node> nodes = IntStream.range(0, 20)
+                .mapToObj(i -> Node.of("n" + i).withWeight(1 + i % 3))
+                .map(node -> zones == 0 ? node : node.withZone("z" + node.id().hashCode() % zones))
+                .toList();
+        for (PlacementRule rule : List.of(SlotsRule.NATIVE, SlotTableRule.REDIS_CLUSTER, RingRule.NATIVE)) {
+            Placement first = Placement.of(Topology.of(rule, nodes).withReplicas(replicas));
+            allocatedForLists(first); // loads classes, and makes the buffers of this thread
+            assertThat(allocatedForLists(Placement.of(first.topology())))
+                    .as(rule.type())
+                    .isLessThan(LOOKUPS / 10);
+            assertThat(allocatedForLists(first.minus("n3"))).as(rule.type()).isLessThan(LOOKUPS / 10);
+        }
+    }
+
+    private static long allocatedForLists(Placement placement) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        ByteBuffer frame = ByteBuffer.allocate(16);
+        Node[] into = new Node[placement.topology().replicas()];
+        int listed = 0;
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < LOOKUPS; i++) {
+            listed += placement.owners(frame.putInt(4, i).array(), 2, 10, into);
+        }
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        assertThat(listed).isEqualTo(into.length * LOOKUPS);
+        return allocated;
+    }
+
+    /** A short list costs its own bytes, however many nodes there are. */
+    @Test
+    void ofShortListsOverManyNodes() {
+        List<Node> nodes =
+                IntStream.range(0, 200).mapToObj(i -> Node.of("n" + i)).toList();
+        for (PlacementRule rule : List.of(SlotsRule.ofBits(8), RendezvousRule.NATIVE, JumpRule.NATIVE)) {
+            Placement placement = Placement.of(Topology.of(rule, nodes));
+            assertThat(allocated(() -> placement.owners("user:42", 3)))
+                    .as(rule.type())
+                    .isLessThan(200L * LOOKUPS);
+        }
     }
 
     @Test

@@ -53,6 +53,23 @@ final class ActiveNodes {
         return nodes[number];
     }
 
+    /** The number of a node's zone. */
+    int zone(int number) {
+        return zoneOf[number];
+    }
+
+    /** How many zones have at least so many nodes. */
+    int zonesWith(int least) {
+        if (least <= 1) {
+            return zoneSizes.length;
+        }
+        int zones = 0;
+        for (int zoneSize : zoneSizes) {
+            zones += zoneSize >= least ? 1 : 0;
+        }
+        return zones;
+    }
+
     List<Node> active() {
         return Arrays.asList(nodes).subList(0, count());
     }
@@ -130,10 +147,7 @@ final class ActiveNodes {
 
     private int takeRank(
             int rank, NodeOrder walk, int cell, int steps, Node[] into, int before, int size, SeenNodes met) {
-        int wanted = 0;
-        for (int zoneSize : zoneSizes) {
-            wanted += zoneSize >= rank ? 1 : 0;
-        }
+        int wanted = zonesWith(rank);
         int taken = before;
         for (int step = 0; taken < size && wanted > 0 && step < steps; step++) {
             int number = walk.numberAt(cell, step);

@@ -37,7 +37,13 @@ public record JumpRanking() implements Ranking {
         return new Numbered(nodes);
     }
 
-    private record Numbered(int nodes) implements Ranker {
+    /** As an order, its cells are the numbers of the nodes that rank first. */
+    private record Numbered(int nodes) implements Ranker, NodeOrder {
+        @Override
+        public int numberAt(int first, int step) {
+            return (first + step) % nodes;
+        }
+
         @Override
         public int first(long position) {
             return JumpHash.bucket(position, nodes);
@@ -46,7 +52,7 @@ public record JumpRanking() implements Ranking {
         @Override
         public int[] rank(long position, byte[] key, int offset, int length, int count) {
             int first = first(position);
-            return IntStream.range(0, count).map(rank -> (first + rank) % nodes).toArray();
+            return IntStream.range(0, count).map(rank -> numberAt(first, rank)).toArray();
         }
     }
 }

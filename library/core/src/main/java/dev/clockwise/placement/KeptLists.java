@@ -2,6 +2,7 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
+import dev.clockwise.PreferenceList;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -52,11 +53,24 @@ final class KeptLists {
         return Footprint.array(numbers.length, Character.BYTES);
     }
 
-    /** Writes the list of a cell, and returns its size. */
+    /** Whether lists of so many copies can be read: a list is the start of every longer one. */
+    boolean keeps(int wanted) {
+        return wanted >= 0 && wanted <= copies;
+    }
+
+    /** The list of a cell, of copies that are {@linkplain #keeps kept}. */
+    PreferenceList list(int cell, int wanted) {
+        Node[] list = new Node[Math.min(wanted, size)];
+        read(cell, list);
+        return PreferenceList.of(list, wanted);
+    }
+
+    /** Writes the list of a cell, of copies that are {@linkplain #keeps kept}, and returns its size. */
     int read(int cell, Node[] into) {
-        for (int place = 0, at = cell * size * width; place < size; place++, at += width) {
+        int length = Math.min(into.length, size);
+        for (int place = 0, at = cell * size * width; place < length; place++, at += width) {
             into[place] = nodes[width == 1 ? numbers[at] : numbers[at] | (numbers[at + 1] << Character.SIZE)];
         }
-        return size;
+        return length;
     }
 }

@@ -90,6 +90,9 @@ final class PositionPlacement implements Placement {
 
     @Override
     public PreferenceList owners(byte[] bytes, int offset, int length, int copies) {
+        if (partition != null && lists != null && lists.keeps(copies)) {
+            return lists.list(cellOf(partition, bytes, offset, length), copies);
+        }
         return narrow
                 ? ownership.ownersAt(keyHash.positionAsLong(bytes, offset, length), copies)
                 : ownership.ownersAt(keyHash.position(bytes, offset, length), copies);
@@ -97,6 +100,9 @@ final class PositionPlacement implements Placement {
 
     @Override
     public PreferenceList ownersAt(Position position, int copies) {
+        if (partition != null && lists != null && lists.keeps(copies)) {
+            return lists.list(partition.cellAt(inSpace(position)), copies);
+        }
         return ownership.ownersAt(inSpace(position), copies);
     }
 
@@ -105,10 +111,13 @@ final class PositionPlacement implements Placement {
         if (partition == null) {
             return Placement.super.owners(bytes, offset, length, into);
         }
-        int cell = narrow
-                ? partition.cellAt(keyHash.positionAsLong(bytes, offset, length))
-                : partition.cellAt(keyHash.position(bytes, offset, length));
-        return listOf(partition, cell, into);
+        return listOf(partition, cellOf(partition, bytes, offset, length), into);
+    }
+
+    private int cellOf(Partition cells, byte[] bytes, int offset, int length) {
+        return narrow
+                ? cells.cellAt(keyHash.positionAsLong(bytes, offset, length))
+                : cells.cellAt(keyHash.position(bytes, offset, length));
     }
 
     @Override
@@ -121,7 +130,7 @@ final class PositionPlacement implements Placement {
     }
 
     private int listOf(Partition cells, int cell, Node[] into) {
-        return lists != null && lists.copies() == into.length ? lists.read(cell, into) : cells.owners(cell, into);
+        return lists != null && lists.keeps(into.length) ? lists.read(cell, into) : cells.owners(cell, into);
     }
 
     @Override

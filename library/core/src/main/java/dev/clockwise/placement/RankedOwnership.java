@@ -80,6 +80,10 @@ public final class RankedOwnership implements ExpectedOwnership {
 
     PreferenceList list(long position, byte[] key, int offset, int length, int copies) {
         int count = members.count();
+        if (ranker instanceof NodeOrder order) {
+            NodeOrder byIds = (first, step) -> numbers[order.numberAt(first, step)];
+            return members.list(byIds, ranker.first(position), count, copies);
+        }
         int[] ranked = rank(position, key, offset, length, copies == 0 ? 0 : count);
         return members.list((cell, step) -> ranked[step], 0, ranked.length, copies);
     }

@@ -3,6 +3,7 @@ package dev.clockwise.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.PreferenceList;
+import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.SplitMix64;
 import dev.clockwise.hash.Utf8;
@@ -22,6 +23,11 @@ import java.util.List;
  * Schomaker, "Weighted distributed hash tables", SPAA 2005, DOI 10.1145/1073970.1074008.
  */
 final class Scores {
+
+    /** Up to this length, a pass over the nodes for each place of a list is faster than a heap of them. */
+    private static final int SHORT_LIST = 4;
+
+    private static final ThreadLocal<int[]> SELECTED = ThreadLocal.withInitial(() -> new int[Topology.MAX_REPLICAS]);
 
     private final ActiveNodes members;
     private final long[] seeds;
@@ -161,14 +167,87 @@ final class Scores {
 
     /** The preference list that the ranking for a number gives. O(nodes + copies log nodes) where zones are many. */
     PreferenceList list(long number, int copies) {
-        return members.list(ranking(number), 0, members.count(), copies);
+        return isShort(copies)
+                ? list(first(number), number, copies)
+                : members.list(ranking(number), 0, members.count(), copies);
     }
 
     /** The preference list that starts with {@code owner} and goes on with the others by rank. */
     PreferenceList list(int owner, long number, int copies) {
+        if (isShort(copies)) {
+            Node[] list = new Node[Math.min(copies, members.count())];
+            write(owner, number, list);
+            return PreferenceList.of(list, copies);
+        }
         RankOrder ranking = ranking(number);
         ranking.promote(owner);
         return members.list(ranking, 0, members.count(), copies);
+    }
+
+    private boolean isShort(int copies) {
+        return copies >= 1 && copies <= SHORT_LIST && members.count() > 0;
+    }
+
+    /**
+     * Writes the preference list that starts with {@code owner}, and returns its size. Allocates nothing.
+     *
+     * @param into has room for as many as are wanted, at most {@value Topology#MAX_REPLICAS}
+     */
+    int write(int owner, long number, Node[] into) {
+        int size = Math.min(into.length, members.count());
+        int[] numbers = select(owner, number, size);
+        for (int place = 0; place < size; place++) {
+            into[place] = members.node(numbers[place]);
+        }
+        return size;
+    }
+
+    /**
+     * The numbers of the preference list that starts with {@code owner}, as {@link ActiveNodes#choose} orders it: each
+     * round takes one node of every zone that has one left. O(size × nodes).
+     *
+     * @param size at most the number of nodes, and {@value Topology#MAX_REPLICAS}
+     * @return an array of the calling thread, valid until its next call
+     */
+    int[] select(int owner, long number, int size) {
+        int[] list = SELECTED.get();
+        list[0] = owner;
+        int taken = 1;
+        for (int round = 1, start = 0; taken < size; round++, start = taken) {
+            int end = Math.min(size, start + members.zonesWith(round));
+            for (; taken < end; taken++) {
+                list[taken] = next(number, list, start, taken);
+            }
+        }
+        return list;
+    }
+
+    /** The first by rank of the nodes that may follow in the round that began at {@code start}. There must be one. */
+    private int next(long number, int[] list, int start, int taken) {
+        int best = 0;
+        while (!mayFollow(best, list, start, taken)) {
+            best++;
+        }
+        long bestDraw = draw(number, best);
+        for (int i = best + 1; i < seeds.length; i++) {
+            long draw = draw(number, i);
+            boolean before = alike ? Long.compareUnsigned(draw, bestDraw) > 0 : isBefore(draw, i, bestDraw, best);
+            if (before && mayFollow(i, list, start, taken)) {
+                best = i;
+                bestDraw = draw;
+            }
+        }
+        return best;
+    }
+
+    /** Whether the list lacks the node, and its last round the node's zone. */
+    private boolean mayFollow(int node, int[] list, int start, int taken) {
+        for (int place = 0; place < taken; place++) {
+            if (list[place] == node || (place >= start && members.zone(list[place]) == members.zone(node))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -110,32 +110,34 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
     public Footprint footprint(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
         claims(members);
-        return footprint(members);
+        return footprint(members, topology.replicas());
     }
 
-    private Footprint footprint(ActiveNodes members) {
+    private Footprint footprint(ActiveNodes members, int replicas) {
         return members.count() < 2
                 ? RingArcs.footprint(keyHash.space(), 0, members.count())
-                : Slots.footprint(slots(), members.count());
+                : Slots.footprint(slots(), members.count(), replicas);
     }
 
     @Override
     public Placement place(Topology topology) {
         ActiveNodes members = new ActiveNodes(topology);
         char[] claims = claims(members);
-        Arcs arcs = members.count() < 2 ? RingArcs.whole(keyHash.space(), members) : table(members, claims);
+        Arcs arcs = members.count() < 2
+                ? RingArcs.whole(keyHash.space(), members)
+                : table(members, claims, topology.replicas());
         Walk walk = Walk.ofSlots(arcs, members, 0, "by the table");
-        return new PositionPlacement(topology, keyHash, arcs, footprint(members), walk);
+        return new PositionPlacement(topology, keyHash, arcs, footprint(members, topology.replicas()), walk);
     }
 
-    private Slots table(ActiveNodes members, char[] claims) {
+    private Slots table(ActiveNodes members, char[] claims, int replicas) {
         Scores scores = new Scores(members);
         for (int slot = 0; slot < claims.length; slot++) {
             if (claims[slot] == NOBODY) {
                 claims[slot] = (char) scores.first(slot);
             }
         }
-        return new Slots(keyHash.space(), members, scores, claims, 0);
+        return new Slots(keyHash.space(), members, scores, claims, 0, replicas);
     }
 
     /** The number of the node that claims each slot. */

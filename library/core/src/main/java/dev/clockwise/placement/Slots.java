@@ -12,7 +12,12 @@ import java.util.List;
  * of it where there are as many slots as positions.
  *
  * <p>The preference list of a slot is its owner, then the other nodes by {@linkplain Scores rendezvous} for the slot's
- * number, zones spread. Lookup O(1), lists O(nodes); 2 bytes a slot and 16 a node. Immutable and thread-safe.
+ * number, zones spread. Lookup O(1); 2 bytes a slot and 16 a node. Thread-safe, and its answers never change.
+ *
+ * <p>The first list of a slot takes O(copies × nodes). It is kept for as many copies as the topology has replicas, and
+ * at least 3, so that later ones take O(copies). That needs 2 bytes a slot for each copy but the first, and at most 16
+ * MiB: a table that would need more keeps shorter lists. With replicas, those bytes are part of the footprint. Without,
+ * the first list of two nodes or more allocates them.
  */
 public final class Slots implements Arcs {
 
@@ -27,12 +32,17 @@ public final class Slots implements Arcs {
     /** How many low bits of a position do not report its slot. */
     private final int shift;
 
-    Slots(Space space, ActiveNodes members, Scores scores, char[] owners, int shift) {
+    private final int replicas;
+    private final SlotLists lists;
+
+    Slots(Space space, ActiveNodes members, Scores scores, char[] owners, int shift, int replicas) {
         this.space = space;
         this.members = members;
         this.scores = scores;
         this.owners = owners;
         this.shift = shift;
+        this.replicas = replicas;
+        this.lists = new SlotLists(members, scores, owners.length, replicas);
     }
 
     /**
@@ -48,8 +58,9 @@ public final class Slots implements Arcs {
     }
 
     /** The bytes of a table of so many slots over so many nodes. */
-    static Footprint footprint(long slots, long nodes) {
-        return new Footprint(slots, Footprint.array(slots, Character.BYTES) + Scores.bytes(nodes));
+    static Footprint footprint(long slots, long nodes, int replicas) {
+        long table = Footprint.array(slots, Character.BYTES);
+        return new Footprint(slots, table + Scores.bytes(nodes) + SlotLists.bytes(slots, nodes, replicas));
     }
 
     @Override
@@ -84,7 +95,25 @@ public final class Slots implements Arcs {
 
     @Override
     public PreferenceList owners(int cell, int copies) {
-        return scores.list(owners[cell], cell, copies);
+        int size = Math.min(copies, members.count());
+        if (!lists.keeps(size)) {
+            return scores.list(owners[cell], cell, copies);
+        }
+        Node[] list = new Node[size];
+        lists.read(cell, owners[cell], list, size);
+        return PreferenceList.of(list, copies);
+    }
+
+    @Override
+    public int owners(int cell, Node[] into) {
+        int size = Math.min(into.length, members.count());
+        if (lists.keeps(size)) {
+            lists.read(cell, owners[cell], into, size);
+            return size;
+        }
+        return into.length <= replicas
+                ? scores.write(owners[cell], cell, into)
+                : owners(cell, into.length).copyInto(into);
     }
 
     /**

@@ -23,7 +23,7 @@ import java.util.Optional;
  * mapping and must never change. Specified in {@code docs/formats/slots-v1.md}.
  *
  * <p>Lookup O(1); 2 bytes a slot; built in O(slots × nodes), patched in O(slots) when a node joins, and in the leaver's
- * slots × nodes when one leaves. Immutable and thread-safe.
+ * slots × nodes when one leaves. Short preference lists are {@linkplain Slots kept}. Immutable and thread-safe.
  *
  * @param keyHash how a key becomes a position
  * @param bits how many bits of a position report its slot
@@ -115,7 +115,9 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
     public Footprint footprint(Topology topology) {
         long active = ActiveNodes.activeIn(topology);
         Slots.requireCountable(active);
-        return active < 2 ? RingArcs.footprint(keyHash.space(), 0, active) : Slots.footprint(1L << bits, active);
+        return active < 2
+                ? RingArcs.footprint(keyHash.space(), 0, active)
+                : Slots.footprint(1L << bits, active, topology.replicas());
     }
 
     @Override
@@ -128,7 +130,7 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         Scores scores = new Scores(members);
         SlotOwners owners = SlotOwners.ranked(scores, 1 << bits);
         capacity.ifPresent(most -> owners.limit(members.active(), most));
-        return placement(topology, members, slots(members, scores, owners), footprint);
+        return placement(topology, members, slots(topology, members, scores, owners), footprint);
     }
 
     /** Patched slot by slot where no capacity ties slots to each other. */
@@ -144,11 +146,11 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         Footprint footprint = footprint(after);
         Scores scores = new Scores(members);
         SlotOwners owners = SlotOwners.patched(table, scores, members.active());
-        return placement(after, members, slots(members, scores, owners), footprint);
+        return placement(after, members, slots(after, members, scores, owners), footprint);
     }
 
-    private Slots slots(ActiveNodes members, Scores scores, SlotOwners owners) {
-        return new Slots(keyHash.space(), members, scores, owners.toArray(), shift());
+    private Slots slots(Topology topology, ActiveNodes members, Scores scores, SlotOwners owners) {
+        return new Slots(keyHash.space(), members, scores, owners.toArray(), shift(), topology.replicas());
     }
 
     private Placement placement(Topology topology, ActiveNodes members, Arcs arcs, Footprint footprint) {

@@ -1,0 +1,180 @@
+package dev.clockwise.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Footprint;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.PlacementRule;
+import dev.clockwise.Position;
+import dev.clockwise.PreferenceList;
+import dev.clockwise.Topology;
+import dev.clockwise.testkit.Property;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Lists that are selected or kept against the plain account: rank all nodes, then spread the zones. */
+class ShortListsTest {
+
+    private static final int[] COPIES = {0, 1, 2, 3, 4, 5, 10, 20, 64, 65, 100};
+
+    /** Equal or unequal weights; no zones, few or many, of unequal sizes, and some nodes outside them. */
+    private static List<Node> nodes(SplittableRandom random) {
+        int zones = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(8);
+        boolean weighted = random.nextBoolean();
+        boolean allInZones = random.nextBoolean();
+        List<Node> nodes = new ArrayList<>();
+        for (int i = 3 + random.nextInt(random.nextInt(4) == 0 ? 80 : 10); i > 0; i--) {
+            Node node = Node.of("n" + i).withWeight(BigDecimal.valueOf(weighted ? 1 + random.nextInt(50) : 10, 1));
+            boolean inZone = zones > 0 && (allInZones || random.nextInt(4) > 0);
+            nodes.add(inZone ? node.withZone("z" + random.nextInt(1 + random.nextInt(zones))) : node);
+        }
+        return nodes;
+    }
+
+    /** The nodes by their rank within their zone, then in the given order. */
+    private static List<Node> spread(List<Node> order) {
+        Map<String, Integer> sizes = new HashMap<>();
+        Map<Node, Integer> ranks = new HashMap<>();
+        for (Node node : order) {
+            String zone = node.zone();
+            ranks.put(node, zone == null ? 1 : sizes.merge(zone, 1, Integer::sum));
+        }
+        return order.stream()
+                .sorted(Comparator.comparing(node -> ranks.getOrDefault(node, 0)))
+                .toList();
+    }
+
+    private static List<Node> plainList(Placement placement, Node owner, long number) {
+        List<Node> order = new ArrayList<>(PlainRanking.of(placement.topology().nodes(), number));
+        order.remove(owner);
+        order.add(0, owner);
+        return spread(order);
+    }
+
+    /** Asks for every length, from a random one on, so that any may be the first. */
+    private static void requireLists(Placement placement, long position, List<Node> whole, SplittableRandom random) {
+        int first = random.nextInt(COPIES.length);
+        for (int i = 0; i < COPIES.length; i++) {
+            int copies = COPIES[(first + i) % COPIES.length];
+            List<Node> expected = whole.subList(0, Math.min(copies, whole.size()));
+            Node[] into = new Node[copies];
+            assertThat(placement.ownersAt(position, into)).isEqualTo(expected.size());
+            assertThat(into).isEqualTo(Arrays.copyOf(expected.toArray(), copies));
+            PreferenceList list = placement.ownersAt(Position.of(position), copies);
+            assertThat(list).isEqualTo(expected);
+            assertThat(list.requested()).isEqualTo(copies);
+        }
+    }
+
+    private static void requireSlots(Placement placement, SplittableRandom random) {
+        Slots slots = (Slots) placement.ownership();
+        for (int slot = 0; slot < slots.cells(); slot++) {
+            requireLists(placement, slots.start(slot).low(), plainList(placement, slots.owner(slot), slot), random);
+        }
+    }
+
+    @Test
+    void ofSlots() {
+        List<PlacementRule> rules = List.of(
+                SlotsRule.ofBits(3), SlotsRule.ofBits(3).withCapacity(BigDecimal.ONE), SlotTableRule.ofSlots(7));
+        Property.check("lists of slots are the plain ones", 60, random -> {
+            Topology topology = Topology.of(rules.get(random.nextInt(rules.size())), nodes(random))
+                    .withReplicas(new int[] {1, 2, 3, 5, Topology.MAX_REPLICAS}[random.nextInt(5)]);
+            Placement placement = Placement.of(topology);
+            requireSlots(placement, random);
+            requireSlots(placement.minus("n1"), random);
+            requireSlots(placement.with(Node.of("n2").withZone("z0")), random);
+            requireSlots(placement.withLists(4), random);
+        });
+    }
+
+    @Test
+    void ofRendezvous() {
+        Property.check("lists of rendezvous are the plain ones", 60, random -> {
+            List<Node> nodes = nodes(random);
+            Placement placement = Placement.of(Topology.of(RendezvousRule.NATIVE, nodes));
+            for (long position : random.longs(5).toArray()) {
+                requireLists(placement, position, spread(PlainRanking.of(nodes, position)), random);
+            }
+        });
+    }
+
+    @Test
+    void ofJump() {
+        Property.check("lists of jump are the plain ones", 60, random -> {
+            List<Node> listed = new ArrayList<>();
+            nodes(random)
+                    .forEach(node -> listed.add(node.withAttribute(Listing.ORDER, Integer.toString(listed.size()))));
+            Placement placement = Placement.of(Topology.of(JumpRule.NATIVE, listed));
+            for (long position : random.longs(5).toArray()) {
+                Collections.rotate(listed, -listed.indexOf(placement.ownerAt(position)));
+                requireLists(placement, position, spread(listed), random);
+            }
+        });
+    }
+
+    @Test
+    void threadsThatFillTheSameSlotsAgree() throws Exception {
+        int threads = 4;
+        Topology topology = Topology.of(SlotsRule.ofBits(10), nodes(new SplittableRandom(1)));
+        Placement plain = Placement.of(topology);
+        List<List<Node>> expected = IntStream.range(0, 1 << 10)
+                .mapToObj(slot -> plainList(plain, ((Slots) plain.ownership()).owner(slot), slot)
+                        .subList(0, 3))
+                .toList();
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        try {
+            for (int round = 0; round < 30; round++) {
+                Slots slots = (Slots)
+                        Placement.of(topology.withReplicas(1 + round % 3)).ownership();
+                CyclicBarrier start = new CyclicBarrier(threads);
+                Callable<List<PreferenceList>> reader = () -> {
+                    start.await();
+                    return IntStream.range(0, slots.cells())
+                            .mapToObj(slot -> slots.owners(slot, 3))
+                            .toList();
+                };
+                for (Future<List<PreferenceList>> lists : pool.invokeAll(Collections.nCopies(threads, reader))) {
+                    assertThat(lists.get()).isEqualTo(expected);
+                }
+            }
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    @Test
+    void theListsOfReplicasAreCountedAndCapped() {
+        List<Node> nodes =
+                IntStream.range(0, 10).mapToObj(i -> Node.of("n" + i)).toList();
+        assertThat(bytesOfLists(Topology.of(SlotsRule.NATIVE, nodes), 3)).isEqualTo(Footprint.array(2 << 16, 2));
+        assertThat(bytesOfLists(Topology.of(SlotsRule.NATIVE, nodes), 64)).isEqualTo(Footprint.array(9 << 16, 2));
+        assertThat(bytesOfLists(Topology.of(SlotsRule.ofBits(24), nodes), 3)).isZero();
+        Topology large = Topology.of(SlotsRule.ofBits(20), nodes);
+        assertThat(bytesOfLists(large, 10)).isEqualTo(Footprint.array(16 << 20, 1));
+        Placement capped = Placement.of(large.withReplicas(10));
+        List<Node> last = plainList(capped, capped.ownerAt(-1L), (1 << 20) - 1);
+        requireLists(capped, -1L, last, new SplittableRandom(1));
+    }
+
+    private static long bytesOfLists(Topology topology, int replicas) {
+        PlacementRule rule = topology.rule();
+        return rule.footprint(topology.withReplicas(replicas)).bytes()
+                - rule.footprint(topology).bytes();
+    }
+}
