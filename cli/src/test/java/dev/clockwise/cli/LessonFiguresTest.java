@@ -26,6 +26,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** Walks through all scenes by keyboard alone. It runs the commands that they show, and compares every figure. */
 class LessonFiguresTest extends InBrowser {
 
+    /** Only the end of each scene is compared, so scenes play so many times as fast. */
+    private static final int FAST = 20;
+
     @AutoClose
     private ServedPage page;
 
@@ -43,6 +46,7 @@ class LessonFiguresTest extends InBrowser {
     void everyFigureIsWhatItsCommandPrints() throws Exception {
         Peer.named("curl").require();
         browser.open(page.url());
+        playAt(FAST);
         arrival();
         next("key");
         key();
@@ -60,6 +64,10 @@ class LessonFiguresTest extends InBrowser {
         full();
         next("load");
         load();
+    }
+
+    private void playAt(int rate) {
+        browser.call("Animation.setPlaybackRate", Map.of("playbackRate", rate));
     }
 
     private void next(String scene) {
@@ -118,8 +126,10 @@ class LessonFiguresTest extends InBrowser {
                 Response.prototype.json = async function () { return window.answer = await json.call(this); };0
                 """);
         tabTo(".hint button");
+        playAt(1); // or the scene may end before it is seen to play
         browser.press("Enter");
         await("[data-done=false]");
+        playAt(FAST);
         rest("scene=miss");
         assertThat(texts(".name"))
                 .containsExactly(

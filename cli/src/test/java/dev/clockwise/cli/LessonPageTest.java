@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,7 +42,7 @@ class LessonPageTest extends InBrowser {
     }
 
     @ParameterizedTest
-    @CsvSource({"1440, 900, light", "1024, 768, dark", "390, 844, light"})
+    @CsvSource("1024, 768, dark")
     void everySceneHasItsAddressAndCanBeRead(int width, int height, String scheme) throws IOException {
         browser.resize(width, height);
         browser.prefer(scheme, false);
@@ -63,6 +64,13 @@ class LessonPageTest extends InBrowser {
                 .as("the scenes leave room for the last button")
                 .isLessThan(width);
         assertThat(places).as("the ring stays in its place").hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1440, 900, light", "390, 844, light"})
+    @Tag("exhaustive")
+    void everySceneCanBeReadInOtherWindows(int width, int height, String scheme) throws IOException {
+        everySceneHasItsAddressAndCanBeRead(width, height, scheme);
     }
 
     @Test
@@ -138,7 +146,7 @@ class LessonPageTest extends InBrowser {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {50, 1000})
+    @ValueSource(ints = 50)
     void manyNodesAreDrawnWithTheirFullNames(int nodes) throws IOException {
         List<String> ids = IntStream.rangeClosed(1, nodes)
                 .mapToObj(i -> "sessions-" + i + ".eu-west.internal:6379")
@@ -149,6 +157,13 @@ class LessonPageTest extends InBrowser {
         assertThat(texts(".name")).containsExactlyInAnyOrderElementsOf(ids);
         assertThat(shapes(".arcs path")).isEqualTo(nodes);
         assertThat(texts(".row")).allMatch(row -> row.matches("(\\d+) sessions-\\1\\..*"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = 1000)
+    @Tag("exhaustive")
+    void soAreAThousand(int nodes) throws IOException {
+        manyNodesAreDrawnWithTheirFullNames(nodes);
     }
 
     @Test
@@ -182,7 +197,7 @@ class LessonPageTest extends InBrowser {
     }
 
     @ParameterizedTest
-    @CsvSource({"390, 664", "844, 390"})
+    @CsvSource("390, 664")
     void theRingIsInSightInALowWindow(int width, int height) {
         browser.resize(width, height);
         for (String scene : SCENES) {
@@ -193,6 +208,13 @@ class LessonPageTest extends InBrowser {
                     .as(scene)
                     .isLessThan(height - 50);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource("844, 390")
+    @Tag("exhaustive")
+    void theRingIsInSightInALowAndWideWindow(int width, int height) {
+        theRingIsInSightInALowWindow(width, height);
     }
 
     @Test

@@ -62,6 +62,7 @@ class OversizedInputTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void tooManyNodes() throws Exception {
         String json = write(
                 "t.json",
@@ -80,6 +81,7 @@ class OversizedInputTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void tooManyPoints() throws Exception {
         String points = IntStream.range(0, 1000).mapToObj(Integer::toString).collect(Collectors.joining(","));
         String json = write(
@@ -108,6 +110,7 @@ class OversizedInputTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void ownersNeedNoMemoryForEachKey() throws Exception {
         String owners = write("owners.tsv", "", 6_000_000, i -> "session:of:a:user:" + i + "\tp\n", "");
         assertThat(run(0, "diff", oneNode(), "--owners", owners)).contains("Alike: 6,000,000 keys");

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 
@@ -102,6 +103,7 @@ class PlanPageTest extends InBrowser {
     }
 
     @Test
+    @Tag("exhaustive")
     void aThousandNodesAreDrawn() {
         plan(
                 "--nodes",

@@ -96,10 +96,7 @@ class UpEmbeddedTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, kill -INT -, 130", "true, 'kill -TERM ', 143", "true, kill -KILL -, 137",
-        "false, kill -INT -, 130", "false, 'kill -TERM ', 143", "false, 'kill -KILL ', 137"
-    })
+    @CsvSource({"true, kill -INT -, 130", "false, 'kill -KILL ', 137"})
     void itServesAndLeavesNothing(boolean installed, String kill, int code) throws Exception {
         if (installed) {
             Files.createSymbolicLink(
@@ -125,6 +122,18 @@ class UpEmbeddedTest {
             TimeUnit.MILLISECONDS.sleep(10);
         }
         assertThat(temporary).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 'kill -TERM ', 143",
+        "true, kill -KILL -, 137",
+        "false, kill -INT -, 130",
+        "false, 'kill -TERM ', 143"
+    })
+    @Tag("exhaustive")
+    void itLeavesNothingAfterOtherSignals(boolean installed, String kill, int code) throws Exception {
+        itServesAndLeavesNothing(installed, kill, code);
     }
 
     @Test

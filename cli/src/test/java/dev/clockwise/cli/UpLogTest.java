@@ -110,7 +110,7 @@ class UpLogTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @ValueSource(booleans = false)
     void theAdviceAfterTheLastEpochWorks(boolean inEtcd) throws Exception {
         if (inEtcd) {
             store = hold(Stores.open(hold(EtcdEnsemble.start(1)).name("/site")));
@@ -144,6 +144,13 @@ class UpLogTest {
         CommandRun change = replace(first);
         assertThat(change.code()).as(change.err()).isZero();
         awaitServedBy(again, "first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = true)
+    @Tag("exhaustive")
+    void theAdviceWorksInEtcdToo(boolean inEtcd) throws Exception {
+        theAdviceAfterTheLastEpochWorks(inEtcd);
     }
 
     /** Leaves at a server what a move of that version leaves. */

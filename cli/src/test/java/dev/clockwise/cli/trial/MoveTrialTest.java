@@ -37,7 +37,8 @@ import org.junit.jupiter.api.condition.OS;
  * Routers on ZooKeeper go from four nodes to five and back, while clients check every reply. All are real processes.
  *
  * <p>{@code -Dclockwise.trial=whole} runs each mishap for each process at each step, and then the command itself with
- * 300,000 keys. Without it, a few small cases run. {@code clockwise.trial.cases} picks cases by a pattern.
+ * 300,000 keys. Without it, a few small cases run, and some more if {@code clockwise.cases} is above 1.
+ * {@code clockwise.trial.cases} picks cases by a pattern.
  * {@code clockwise.trial.keys} sets the number of keys during mishaps: with 300,000, a case takes half a minute.
  */
 @Tag("long")
@@ -53,12 +54,13 @@ class MoveTrialTest {
     /** A collection of so many items does not fit into a hold, so it is paused. */
     private static final int BIG = 4000;
 
+    /** One case for each kind of process. */
+    private static final String FEW = "no mishap|routers KILLED.* HOLD|mover KILLED at SWITCH|leader KILLED at SWITCH";
+
+    private static final String MORE =
+            FEW + "|routers STOPPED.* LAST_COPY|mover CUT_OFF at COPY|mover STOPPED at LAST_COPY";
     private static final Pattern CASES = Pattern.compile(System.getProperty(
-            "clockwise.trial.cases",
-            WHOLE
-                    ? ""
-                    : "no mishap|routers KILLED.* HOLD|routers STOPPED.* LAST_COPY|mover KILLED at SWITCH|mover CUT_OFF at COPY"
-                            + "|mover STOPPED at LAST_COPY|leader KILLED at SWITCH"));
+            "clockwise.trial.cases", WHOLE ? "" : Integer.getInteger("clockwise.cases", 1) > 1 ? MORE : FEW));
 
     /** These servers write no files, and nobody cancels. */
     private static final Set<Step> STEPS = EnumSet.complementOf(EnumSet.of(Step.PERSIST, Step.CANCEL));

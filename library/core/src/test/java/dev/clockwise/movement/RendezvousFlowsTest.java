@@ -122,6 +122,7 @@ class RendezvousFlowsTest {
 
     /** A thousand weights that all change differently: sums are cut, and still come out right. */
     @Test
+    @Tag("exhaustive")
     void manyRatiosStayExactEnough() {
         List<Node> before = new ArrayList<>();
         List<Node> after = new ArrayList<>();

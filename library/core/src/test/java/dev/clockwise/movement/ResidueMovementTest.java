@@ -72,6 +72,7 @@ class ResidueMovementTest {
 
     /** The moduli 7 and 2,796,203 have a common multiple above 2^24, 7 and 2,396,743 one below. */
     @Test
+    @Tag("exhaustive")
     void longPeriodsAreExpectedToWithinTheRestOfTheSpace() {
         List<Node> few = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
         Placement table = place(MaglevRule.ofTable(7), few);

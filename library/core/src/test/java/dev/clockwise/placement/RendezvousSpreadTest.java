@@ -160,6 +160,7 @@ class RendezvousSpreadTest {
 
     /** Ten nodes in 128 KB: at most 1.02 on average over seeds; no slot moves but to the joiner. */
     @Test
+    @Tag("exhaustive")
     void tenNodesInTwoToTheSixteenSlots() {
         double[] most = new double[SEEDS];
         for (int seed = 0; seed < SEEDS; seed++) {

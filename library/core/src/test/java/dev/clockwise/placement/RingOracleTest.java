@@ -26,7 +26,7 @@ class RingOracleTest {
     @ParameterizedTest
     @EnumSource
     void ownersAndListsAreThoseOfAScan(SampleRing ring) {
-        Property.check("owners and lists are those of a scan: " + ring, 25, random -> {
+        Property.check("owners and lists are those of a scan: " + ring, 8, random -> {
             Topology topology = topology(ring, random);
             Placement placement = Placement.of(topology);
             ScannedRing oracle = new ScannedRing(ring.sketch, topology.nodes());

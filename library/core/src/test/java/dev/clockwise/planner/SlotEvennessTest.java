@@ -21,14 +21,7 @@ class SlotEvennessTest {
     private static final int SEEDS = 200;
 
     @ParameterizedTest
-    @CsvSource({
-        "16384, 10, 1.0004",
-        "16384, 100, 1.0010",
-        "16384, 1000, 1.0376",
-        "65536, 10, 1.0001",
-        "65536, 100, 1.0010",
-        "65536, 1000, 1.0071"
-    })
+    @CsvSource({"16384, 10, 1.0004", "16384, 100, 1.0010", "65536, 10, 1.0001", "65536, 100, 1.0010"})
     void ofEqualNodesWithinOneSlot(int slots, int nodes, double most) {
         double[] ratios = ratios(slots, nodes, false);
         assertThat(ratios[0]).isEqualTo(ratios[SEEDS - 1]);
@@ -36,19 +29,31 @@ class SlotEvennessTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"16384, 1000, 1.0376", "65536, 1000, 1.0071"})
+    @Tag("exhaustive")
+    void ofAThousandEqualNodes(int slots, int nodes, double most) {
+        ofEqualNodesWithinOneSlot(slots, nodes, most);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "16384, 10, 1.001, 1.002, 1.003",
         "16384, 100, 1.016, 1.025, 1.030",
-        "16384, 1000, 1.12, 1.17, 1.25",
         "65536, 10, 1.0003, 1.0005, 1.0006",
-        "65536, 100, 1.004, 1.007, 1.010",
-        "65536, 1000, 1.031, 1.042, 1.060"
+        "65536, 100, 1.004, 1.007, 1.010"
     })
     void ofWeightsFromHalfToFour(int slots, int nodes, double mean, double p95, double worst) {
         double[] ratios = ratios(slots, nodes, true);
         assertThat(Arrays.stream(ratios).average().orElseThrow()).isBetween(1.0, mean);
         assertThat(ratios[SEEDS * 95 / 100]).isLessThan(p95);
         assertThat(ratios[SEEDS - 1]).isLessThan(worst);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16384, 1000, 1.12, 1.17, 1.25", "65536, 1000, 1.031, 1.042, 1.060"})
+    @Tag("exhaustive")
+    void ofAThousandWeightedNodes(int slots, int nodes, double mean, double p95, double worst) {
+        ofWeightsFromHalfToFour(slots, nodes, mean, p95, worst);
     }
 
     /** The greatest quota over its exact part for each seed, ascending. */

@@ -102,7 +102,7 @@ class TokenPlannerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {12, 80})
+    @ValueSource(ints = 12)
     void aThousandRandomChangesStayEvenAndMoveTheLeast(int size) {
         Property.check("1,000 changes of " + size + " nodes", 1, random -> {
             Topology topology = planned(size);
@@ -112,6 +112,13 @@ class TokenPlannerTest {
             }
             assertBalanceAgrees(topology);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = 80)
+    @Tag("exhaustive")
+    void soDoChangesOfManyNodes(int size) {
+        aThousandRandomChangesStayEvenAndMoveTheLeast(size);
     }
 
     @Test
@@ -164,6 +171,7 @@ class TokenPlannerTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void growsNodeByNodeAndShrinksAgain() {
         Topology topology = EMPTY;
         for (int i = 0; i < 150; i++) {

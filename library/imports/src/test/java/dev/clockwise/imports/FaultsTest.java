@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FaultsTest {
 
     private static final int GARBAGE = 1 << 19;
+    private static final List<String> ONE_OF_EACH_KIND =
+            List.of("\n", "a", "[", "- a\n", "upstream a { ", "backend a\n", "{\"pools\":", "&a [*a,");
 
     /** An importer, a configuration that it refuses, and what it says. */
     record Refused(String importer, String text, String line) {}
@@ -76,7 +78,7 @@ class FaultsTest {
 
     /** Nothing takes time by the square of its length, or a deep stack; else this would take hours, or fail. */
     @ParameterizedTest
-    @MethodSource("garbage")
+    @MethodSource("garbageOfEachKind")
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a hang, as by quadratic time, fails
     void longGarbageIsAnswered(String piece) {
         Source source = Samples.ofText(piece.repeat(GARBAGE / piece.length()));
@@ -92,6 +94,14 @@ class FaultsTest {
                 assertThat(e.getMessage()).startsWith("t").matches("\\P{Cntrl}*");
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("similarGarbage")
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("exhaustive")
+    void soIsSimilarGarbage(String piece) {
+        longGarbageIsAnswered(piece);
     }
 
     static List<String> garbage() {
@@ -130,6 +140,18 @@ class FaultsTest {
                 "&a [*a,",
                 "'\n",
                 noise.toString());
+    }
+
+    static List<String> garbageOfEachKind() {
+        return garbage().stream()
+                .filter(piece -> ONE_OF_EACH_KIND.contains(piece))
+                .toList();
+    }
+
+    static List<String> similarGarbage() {
+        return garbage().stream()
+                .filter(piece -> !ONE_OF_EACH_KIND.contains(piece))
+                .toList();
     }
 
     static void readOrRefuse(Format importer, Source source) {

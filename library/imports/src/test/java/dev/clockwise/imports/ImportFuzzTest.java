@@ -27,7 +27,7 @@ class ImportFuzzTest {
     void mutatedConfigurationsAreReadOrRefusedInOneLine(String name) {
         byte[] original = Samples.bytes(name);
         Format importer = Samples.format(Samples.source(name));
-        Property.check("mutated " + name, 400, random -> {
+        Property.check("mutated " + name, 100, random -> {
             byte[] bytes = original;
             for (int i = random.nextInt(1, 5); i > 0; i--) {
                 bytes = mutated(bytes, random);

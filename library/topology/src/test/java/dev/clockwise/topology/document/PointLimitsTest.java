@@ -57,6 +57,7 @@ class PointLimitsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void ofAllNodesTogether() {
         List<Position> points = points(800_001);
         requireUnwritable(5, points, TOGETHER + "(was 4000005): name fewer");

@@ -42,6 +42,8 @@ class FaultsTest {
     private static final int CLIENTS = 5;
     private static final Duration BOUND = Load.BOUND;
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(400);
+    private static final List<String> ONE_OF_EACH_KIND =
+            List.of("refusing", "mute", "too slow", "reset amid a reply", "stalled amid a reply", "answering HTTP");
 
     @TempDir
     private Path folder = Path.of("");
@@ -116,25 +118,42 @@ class FaultsTest {
                 Arguments.of("answering bytes", garbage("\0\1\2\377\r\r\n\n")));
     }
 
+    static Stream<Arguments> faultsOfEachKind() {
+        return faults().filter(fault -> ONE_OF_EACH_KIND.contains(fault.get()[0]));
+    }
+
+    static Stream<Arguments> similarFaults() {
+        return faults().filter(fault -> !ONE_OF_EACH_KIND.contains(fault.get()[0]));
+    }
+
+    static Stream<Arguments> plainFaults() {
+        return faultsOfEachKind().limit(2);
+    }
+
+    static Stream<Arguments> faultsOfOtherKinds() {
+        return faultsOfEachKind().skip(2);
+    }
+
     private static Fault garbage(String bytes) {
         return Fault.garbage(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("faults")
+    @MethodSource("faultsOfEachKind")
     void onTheWayToANode(String name, Fault fault) throws Exception {
         check(name, false, () -> proxy.become(fault), () -> proxy.become(Fault.NONE));
     }
 
-    static Stream<Arguments> faultsOfEachKind() {
-        List<String> names =
-                List.of("refusing", "mute", "too slow", "reset amid a reply", "stalled amid a reply", "answering HTTP");
-        return faults().filter(fault -> names.contains(fault.get()[0]));
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("similarFaults")
+    @Tag("exhaustive")
+    void similarFaultsOnTheWayToANode(String name, Fault fault) throws Exception {
+        onTheWayToANode(name, fault);
     }
 
     /** Others stand in: values may be forgotten, but none comes back that a later one has replaced. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("faultsOfEachKind")
+    @MethodSource("plainFaults")
     void onTheWayToANodeThatOthersStandInFor(String name, Fault fault) throws Exception {
         fleet.close();
         fleet = TestFleet.of(
@@ -147,6 +166,13 @@ class FaultsTest {
             proxy.become(Fault.NONE);
             await("all nodes up").atMost(BOUND).until(this::allAreUp);
         });
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("faultsOfOtherKinds")
+    @Tag("exhaustive")
+    void otherFaultsOfANodeThatOthersStandInFor(String name, Fault fault) throws Exception {
+        onTheWayToANodeThatOthersStandInFor(name, fault);
     }
 
     @Test

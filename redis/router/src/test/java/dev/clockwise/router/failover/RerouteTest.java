@@ -167,6 +167,7 @@ class RerouteTest {
 
     /** What a stand-in holds that is out itself is forgotten when it is back, and keeps nobody else out. */
     @Test
+    @Tag("exhaustive")
     void aNodeIsBackThoughItsStandInIsOut() throws Exception {
         String key = key();
         stopOwner();
@@ -188,6 +189,7 @@ class RerouteTest {
 
     /** While the owner is out, its stand-in goes, another stands in, and the first is back: each has missed the other's. */
     @Test
+    @Tag("exhaustive")
     void standInsThatTakeTurnsForgetWhatTheyMissed() throws Exception {
         String key = key();
         stopOwner();

@@ -296,7 +296,7 @@ class AdminAccessTest {
 
     /** They are cut off in the end, and others get their answers before. */
     @ParameterizedTest
-    @ValueSource(strings = {"G", "GET /health HTT", "GET /health HTTP/1.1\r\nHost: localhost\r\nX"})
+    @ValueSource(strings = "GET /health HTTP/1.1\r\nHost: localhost\r\nX")
     void requestsThatNeverEndDelayNobody(String beginning) throws Exception {
         Socket[] slow = new Socket[20];
         for (int i = 0; i < slow.length; i++) {
@@ -317,6 +317,13 @@ class AdminAccessTest {
             assertThat(isClosed(each)).isTrue();
             each.close();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"G", "GET /health HTT"})
+    @Tag("exhaustive")
+    void neitherDoFirstLinesThatNeverEnd(String beginning) throws Exception {
+        requestsThatNeverEndDelayNobody(beginning);
     }
 
     @ParameterizedTest

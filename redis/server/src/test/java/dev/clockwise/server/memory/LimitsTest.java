@@ -192,6 +192,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void slowReadersWhoAskForMoreThanThereIsMemory() throws Exception {
         servedBesideSlowReaders(500);
     }

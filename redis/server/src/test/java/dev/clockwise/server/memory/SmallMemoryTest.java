@@ -133,6 +133,7 @@ class SmallMemoryTest {
     /** Each is smaller than an ordinary request, and more keep coming while the others are served. */
     @ParameterizedTest(name = "half-sent requests of {0} KB")
     @ValueSource(ints = {20, 60, 100})
+    @Tag("exhaustive")
     void thousandsOfSmallHalfSentRequests(int kilobytes) throws IOException {
         byte[] whole = set("half", kilobytes * 1000);
         byte[] begin = Arrays.copyOf(whole, whole.length - 2);
@@ -160,6 +161,7 @@ class SmallMemoryTest {
 
     /** The router remembers what it writes at stand-ins. Here these keys have 300 MB. */
     @Test
+    @Tag("exhaustive")
     void keysOfManyNodesThatAreDown() throws Exception {
         List<Integer> ports = new ArrayList<>(List.of(a.port()));
         ports.addAll(FreePorts.take(5));
@@ -221,6 +223,7 @@ class SmallMemoryTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatCanBeWrittenCanBeRead() throws IOException {
         long limit = 0;
         for (int mebibytes : new int[] {34, 60}) {
@@ -277,6 +280,7 @@ class SmallMemoryTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aValueThatGrewTooLargeIsReadInParts() throws IOException {
         TestClient client = client();
         String key = keyOf("a");
@@ -296,6 +300,7 @@ class SmallMemoryTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void commandsThatBlock() throws IOException {
         byte[] request = TestClient.request(TestClient.words("BLPOP {k}" + "k".repeat(6 * MIB) + " 0"));
         for (int i = 0; i < 50; i++) {
@@ -340,6 +345,7 @@ class SmallMemoryTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMillionRequestsBeforeTheFirstReplyIsRead() throws IOException {
         TestClient client = sendGets(1000);
         long bytes = 0;
@@ -405,6 +411,7 @@ class SmallMemoryTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMessageCountsOnceForAllSubscribersOfAThread() throws IOException {
         List<TestClient> all = subscribers(40, "SUBSCRIBE news");
         publish(client(), "news", 5 * MIB);
@@ -425,6 +432,7 @@ class SmallMemoryTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aPipelineOfLargeReadsWaitsForItsClient() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
         try (TestClient client = new TestClient(socket);
@@ -471,6 +479,7 @@ class SmallMemoryTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void theLargestReplyIsJoinedHoweverItIsSpread() throws IOException {
         TestClient client = client();
         writeAndRead(client, keyOf("a"), 32_000);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of nodes a and b must notice nothing. It runs for a minute, or for {@code -Dsoak.minutes}.
  */
 @Tag("long")
+@Tag("exhaustive")
 class SoakTest {
     private static final int CLIENTS = 2000;
     private static final int THREADS = 20;

@@ -24,34 +24,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Twenty routers with clients follow a store of three members. Times are printed, and not asserted. */
 @Tag("long")
-@ParameterizedClass
-@ValueSource(strings = {"zk", "etcd"})
 class ManyRoutersTest {
 
-    private final String scheme;
     private final ManyRouters routers = new ManyRouters();
     /** One before each member. Half of the routers go through them. */
     private final List<FaultProxy> proxies = new ArrayList<>();
 
-    private final Ensemble ensemble;
-    private final String name;
+    private String scheme = "";
+    private String name = "";
 
-    ManyRoutersTest(String scheme) throws Exception {
+    @SuppressWarnings("NullAway.Init") // Each test begins with start.
+    private Ensemble ensemble;
+
+    private void start(String scheme) throws Exception {
         this.scheme = scheme;
         ensemble = Ensemble.start(scheme, 3);
         name = ensemble.name("/site");
-    }
-
-    @BeforeEach
-    void start() throws Exception {
         for (int port : ensemble.ports()) {
             proxies.add(FaultProxy.start(port));
         }
@@ -61,14 +54,40 @@ class ManyRoutersTest {
 
     @AfterEach
     void stop() throws IOException {
-        try (ensemble) {
+        Ensemble ending = ensemble;
+        try (ending) {
             routers.close();
             proxies.forEach(FaultProxy::close);
         }
     }
 
     @Test
-    void fourWritersMakeTwoHundredChangesAndNoneIsLost() throws Exception {
+    void changesInZooKeeper() throws Exception {
+        start("zk");
+        fourWritersMakeTwoHundredChangesAndNoneIsLost();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void changesInEtcd() throws Exception {
+        start("etcd");
+        fourWritersMakeTwoHundredChangesAndNoneIsLost();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void faultsOfZooKeeper() throws Exception {
+        start("zk");
+        clientsSeeNoFaultOfTheStore();
+    }
+
+    @Test
+    void faultsOfEtcd() throws Exception {
+        start("etcd");
+        clientsSeeNoFaultOfTheStore();
+    }
+
+    private void fourWritersMakeTwoHundredChangesAndNoneIsLost() throws Exception {
         Map<String, Revision> accepted = new ConcurrentHashMap<>();
         Callable<Integer> fiftyChanges = () -> {
             int conflicts = 0;
@@ -108,8 +127,7 @@ class ManyRoutersTest {
         ManyRouters.print(scheme, "200 changes by four writers", conflicts + " conflicts");
     }
 
-    @Test
-    void clientsSeeNoFaultOfTheStore() throws Exception {
+    private void clientsSeeNoFaultOfTheStore() throws Exception {
         try (TopologySource writer = TopologySource.open(name)) {
             int leader = ensemble.leader();
             ensemble.kill(leader);
