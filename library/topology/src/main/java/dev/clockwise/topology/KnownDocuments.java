@@ -83,7 +83,7 @@ final class KnownDocuments {
             Revision holding = copying.thenHolding(Instant.parse(ANY_DEADLINE));
             String[] parts = new String(write(holding, content), StandardCharsets.ISO_8859_1).split(ANY_DEADLINE, -1);
             hold = parts.length == 2 ? new Hold(copying, parts[0], parts[1]) : null;
-            write(holding.then(holding.next().orElseThrow()), content);
+            write(holding.thenSwitched(), content);
         } catch (RuntimeException impossible) {
             // No version is left, for example. Whoever proposes that switch hears of it.
         }

@@ -58,6 +58,7 @@ final class Publisher {
             requireActiveNode(next.topology());
             next.next().ifPresent(Publisher::requireActiveNode);
         }
+        next.requireReplicationFits();
         check.accept(next);
         return publish(expectedVersion, next, command);
     }
@@ -81,6 +82,7 @@ final class Publisher {
                             history.between(expectedVersion + 1, before.version(), before));
                 }
                 requireEpoch(before.topology(), next.topology());
+                next.requireReplicationKept(before);
                 byte[] document = follower.known.write(next, found.content());
                 if (history.publish(found.content(), before, next, document, command)) {
                     follower.adopt(next, document);

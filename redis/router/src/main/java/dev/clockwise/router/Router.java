@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The router keeps no copies: a key is written to its owner only, even if the topology has {@code replicas} above 1.
+ * <p>A key is written to its owner only, until {@code clockwise move --replicas} has begun replication. Then the router
+ * needs the right to publish to its source, for failovers.
  *
  * <p>Nothing here waits: each method returns a stage that is completed, in the router's one thread, when the reply is there,
  * so what depends on it must not block; hand longer work to an executor. A stage fails with a {@link CommandException}.

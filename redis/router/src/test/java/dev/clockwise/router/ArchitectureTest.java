@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.command.CommandKind;
 import io.netty.bootstrap.Bootstrap;
@@ -27,6 +28,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.client",
                         "dev.clockwise.router.route",
+                        "dev.clockwise.router.replication",
                         "dev.clockwise.router.channels",
                         "dev.clockwise.router.redis",
                         "dev.clockwise.router"),
@@ -86,7 +88,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 .that()
                 .resideOutsideOfPackage("..router.route")
                 .and()
-                .doNotBelongToAnyOf(MovingKeys.class)
+                .doNotBelongToAnyOf(MovingKeys.class, ReplicaSet.class)
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "an owner is asked for",

@@ -112,8 +112,7 @@ public final class RedisListener implements AutoCloseable {
             Threads threads, boolean owns, TopologySource source, RedisListenerOptions options) throws IOException {
         RedisRouter router = new RedisRouter(source, threads.loops(), options.fleet(), options.standInLife());
         try {
-            FleetLog.warnOfSlips(
-                    "cluster " + options.cluster(), source.current().topology());
+            FleetLog.warnOfSlips("cluster " + options.cluster(), source.current());
             return new RedisListener(threads, owns, router, options);
         } catch (IOException | RuntimeException e) {
             router.close();

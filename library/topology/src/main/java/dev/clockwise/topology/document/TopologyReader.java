@@ -28,7 +28,17 @@ final class TopologyReader {
 
     private static final String OWNER = "a topology document";
     static final List<String> FIELDS = List.of(
-            "clockwise", "version", "epoch", "placement", "replicas", "nodes", "state", "next", "deadline", "held");
+            "clockwise",
+            "version",
+            "epoch",
+            "placement",
+            "replicas",
+            "nodes",
+            "state",
+            "next",
+            "deadline",
+            "held",
+            ReplicationFormat.FIELD);
     private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "nodes");
 
     private final ValueReader values;
@@ -49,6 +59,7 @@ final class TopologyReader {
     private Optional<Topology> following = Optional.empty();
     private Optional<Instant> deadline = Optional.empty();
     private List<Long> held = List.of();
+    private Optional<Replication> replication = Optional.empty();
 
     TopologyReader(Tokens tokens) {
         this(new ValueReader(tokens));
@@ -70,7 +81,8 @@ final class TopologyReader {
         values.requireEnd();
         Topology topology = topology(root.place());
         try {
-            return new Revision(version == null ? epoch : version, topology, state, following, deadline, held);
+            return new Revision(
+                    version == null ? epoch : version, topology, state, following, deadline, held, replication);
         } catch (IllegalArgumentException e) {
             Place place = seen.getOrDefault("state", seen.getOrDefault("next", root.place()));
             throw place.error(String.valueOf(e.getMessage()), e);
@@ -126,6 +138,7 @@ final class TopologyReader {
             case "next" -> following = Optional.of(new TopologyReader(values).readNext());
             case "deadline" -> deadline = Optional.of(deadline(values.read()));
             case "held" -> held = digests(values.read());
+            case ReplicationFormat.FIELD -> replication = Optional.of(ReplicationFormat.read(values.read()));
             case "epoch" -> epoch = values.read().integer("epoch", 0, Long.MAX_VALUE);
             case "placement" -> readPlacement(values.read().mapping("placement"));
             case "replicas" -> replicas = (int) values.read().integer("replicas", 1, Topology.MAX_REPLICAS);

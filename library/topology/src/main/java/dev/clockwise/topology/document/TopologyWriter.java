@@ -35,6 +35,8 @@ final class TopologyWriter {
         if (!revision.held().isEmpty()) {
             head.plain("held", revision.held().toString());
         }
+        revision.replication()
+                .ifPresent(section -> head.plain(ReplicationFormat.FIELD, ReplicationFormat.write(section, format)));
         revision.next().ifPresent(next -> {
             String text = new TopologyWriter(format)
                     .write(new MappingWriter(format), next)

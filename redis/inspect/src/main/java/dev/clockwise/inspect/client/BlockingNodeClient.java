@@ -1,10 +1,9 @@
 package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.resp.Value;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +25,6 @@ public final class BlockingNodeClient implements AutoCloseable {
     public static final int BATCH = 250;
 
     private static final int THREADS = 16;
-    private static final byte[] FENCE = Nodes.FENCE.getBytes(StandardCharsets.UTF_8);
 
     private final Node node;
     private final AsyncNodeClient line;
@@ -136,7 +134,7 @@ public final class BlockingNodeClient implements AutoCloseable {
         }
         List<byte[]> keys = new ArrayList<>();
         for (Value value : found.values()) {
-            if (value instanceof Value.Text key && !Arrays.equals(key.bytes(), FENCE)) {
+            if (value instanceof Value.Text key && !ReservedKeys.has(key.bytes())) {
                 keys.add(key.bytes());
             }
         }

@@ -8,6 +8,7 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -79,7 +80,7 @@ final class Changes {
     }
 
     private void heard(byte[] key) {
-        if (!Scan.isFence(key) && moves.test(key)) {
+        if (!ReservedKeys.has(key) && moves.test(key)) {
             add(new Key(key));
         }
     }

@@ -2,17 +2,15 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.Words.bytesOf;
 import static dev.clockwise.mover.copy.Words.listOf;
-import static dev.clockwise.mover.copy.Words.word;
 
 import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.resp.Value;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** One pass over the keys of a server, within the budget. It hides the fence. A key may come twice. */
+/** One pass over the keys of a server, within the budget. It hides the reserved keys. A key may come twice. */
 final class Scan {
-    private static final byte[] FENCE = word(Nodes.FENCE);
 
     private final Server server;
     private final BatchSizer budget;
@@ -23,10 +21,6 @@ final class Scan {
     Scan(Nodes nodes, Server server, Throttle throttle) {
         this.server = server;
         this.budget = new BatchSizer(nodes, server, throttle);
-    }
-
-    static boolean isFence(byte[] key) {
-        return Arrays.equals(key, FENCE);
     }
 
     boolean hasMore() {
@@ -45,7 +39,7 @@ final class Scan {
                     more = !cursor.equals("0");
                     for (Value key : listOf(listOf(page).get(1))) {
                         seen++;
-                        if (!isFence(bytesOf(key))) {
+                        if (!ReservedKeys.has(bytesOf(key))) {
                             keys.accept(bytesOf(key));
                         }
                     }

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.router.fence.ReservedKeys;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
-/** Deletes keys at one server, within the budget. It never deletes the fence. */
+/** Deletes keys at one server, within the budget. It never deletes a reserved key. */
 public final class Sweep {
     private static final int MICROS_PER_KEY = 2;
 
@@ -76,7 +77,7 @@ public final class Sweep {
         List<byte[]> batch = new ArrayList<>();
         while (keys.hasNext() && batch.size() < most) {
             byte[] key = keys.next();
-            if (!Scan.isFence(key) && doomed.test(key)) {
+            if (!ReservedKeys.has(key) && doomed.test(key)) {
                 batch.add(key);
             }
         }

@@ -75,7 +75,7 @@ final class Attempts {
         if (job.document().hasSwitched(found)) {
             return new Switched(KnownKeys.NONE);
         }
-        if (job.document().isTakenAway(found) || !LastMove.same(found.topology(), before)) {
+        if (job.document().isTakenAway(found) || !isAsBefore(found)) {
             return giveWay(found);
         }
         if (job.waits().isStopped()) {
@@ -88,12 +88,21 @@ final class Attempts {
         if (last != null) {
             job.tally().note("the copy begins again: " + last.getMessage());
         }
+        if (moving.isReplicated()) {
+            ReplicatedMove.attempt(job, found, moving);
+            return new Switched(KnownKeys.NONE);
+        }
         return new Switched(Move.attempt(job, found, moving));
+    }
+
+    private boolean isAsBefore(Revision found) {
+        return LastMove.same(found.topology(), before)
+                && found.storedReplicas() == moving.reversed().copiesAfter();
     }
 
     private Result giveWay(Revision found) {
         String changed = job.document().changed(found);
-        if (!Leftovers.serves(found, before)) {
+        if (found.next().isPresent() || !isAsBefore(found)) {
             return new Overtaken(changed + ", so this move has ended; no key is lost" + copiesLeft(found));
         }
         job.tally().note(changed + ", which cancels the move");
@@ -122,6 +131,7 @@ final class Attempts {
             return Optional.empty();
         }
         long last = found.next().isPresent() ? found.version() : Math.max(0, found.version() - 1);
-        return Cleanup.abandon(job, found, found.thenCopying(after).withVersion(last));
+        Revision copying = moving.isReplicated() ? job.document().own() : found.thenCopying(after);
+        return Cleanup.abandon(job, found, copying.withVersion(last));
     }
 }

@@ -82,7 +82,7 @@ final class Document {
     /** M8. */
     void publishSwitch() {
         hold = own();
-        switched = own().then(own().next().orElseThrow());
+        switched = own().thenSwitched();
         publish(switched);
     }
 

@@ -27,6 +27,10 @@ record Job(
         return waits.now().plusMillis(work.plus(options.longestHold()).toMillis());
     }
 
+    Job withoutForce() {
+        return new Job(source, environment, options.withForce(false), waits, tally, document);
+    }
+
     Nodes nodesUnder(Revision revision) {
         return Nodes.under(revision.version(), source, environment, options.nodes());
     }

@@ -64,7 +64,9 @@ final class Leftovers {
         this.last = last;
         this.switched = switched;
         this.present = switched ? next : last.topology();
-        this.leaving = MovingKeys.of(switched ? last.topology() : next, present);
+        MovingKeys moving =
+                MovingKeys.of(last.topology(), next).withCopies(last.storedReplicas(), last.nextStoredReplicas());
+        this.leaving = switched ? moving : moving.reversed();
     }
 
     /** Removes the originals of a move that has switched just now. Without known keys, the targets save first. */
@@ -88,7 +90,9 @@ final class Leftovers {
         while (earlier.filter(each -> serves(each, plain.topology())).isPresent()) {
             earlier = job.document().entry(earlier.orElseThrow().version() - 1).map(HistoryEntry::revision);
         }
-        earlier.filter(last -> plain.completes(last) || LastMove.same(last.topology(), plain.topology()))
+        earlier.filter(last -> plain.completes(last)
+                        || (LastMove.same(last.topology(), plain.topology())
+                                && last.storedReplicas() == plain.storedReplicas()))
                 .map(last -> new Leftovers(job, last, plain.completes(last)))
                 .ifPresent(left -> left.remove(KnownKeys.NONE, left.versionsOfMove(), trust));
     }
@@ -109,14 +113,16 @@ final class Leftovers {
     }
 
     private void remove(KnownKeys known, LongPredicate unfinished, Trust trust) {
-        Removal.requireNoCopies(present);
-        Sides sides = Sides.of(leaving);
+        if (!leaving.isReplicated()) {
+            Removal.requireNoCopies(present);
+        }
+        Sides sides = Sides.of(leaving).inSyncBy(last);
         for (int tries = 1; ; tries++) {
             Revision plain = document.read();
-            if (!serves(plain, present)) {
+            if (!serves(plain, present) || plain.storedReplicas() != leaving.copiesAfter()) {
                 throw new MoveException(document.changed(plain));
             }
-            try (Servers servers = new Servers(job, plain, sides)) {
+            try (Servers servers = new Servers(job, plain, sides.inSyncBy(plain))) {
                 new Pass(servers, plain, trust, tries == MOST_TRIES).run(known, unfinished);
                 return;
             } catch (MoveException e) {
@@ -150,13 +156,14 @@ final class Leftovers {
             List<AsyncNodeClient> holders = servers.sources().stream()
                     .filter(line -> answers(line) && isToBeSwept(line, unfinished))
                     .toList();
+            boolean onlyCopies = switched && leaving.copiesAfter() == 1;
             // This comes first. Whoever forces for another reason must have heard of a loss.
-            if (switched && !(holders.isEmpty() && spared.isEmpty())) {
+            if (onlyCopies && !(holders.isEmpty() && spared.isEmpty())) {
                 requireSafeCopy();
             }
             if (!holders.isEmpty()) {
                 servers.requireApart(silent.keySet());
-                if (switched && known.equals(KnownKeys.NONE)) {
+                if (onlyCopies && known.equals(KnownKeys.NONE)) {
                     waits.meanwhile(servers::keepAlive);
                     new Durability(job).ensure(holders, servers.targets());
                 }

@@ -51,18 +51,30 @@ public final class Mover implements AutoCloseable {
 
     /**
      * Moves the keys, and removes them at their old servers. It takes over from a move that is under way. If the source
-     * serves {@code after} already, it only finishes the removal.
+     * serves {@code after} already, it only finishes the removal. A replicated topology gets the replicas of {@code after}.
      *
      * @param before what the source must still serve
      * @throws IllegalArgumentException if a node has no Redis address
      */
     public Outcome move(Topology before, Topology after) {
-        MovingKeys moving = MovingKeys.of(before, after);
+        return move(before, after, false);
+    }
+
+    /** Like {@link #move}, and it begins replication if {@code after} has more than one replica. The two may be equal. */
+    public Outcome replicate(Topology before, Topology after) {
+        return move(before, after, true);
+    }
+
+    private Outcome move(Topology before, Topology after, boolean asked) {
+        MovingKeys owners = MovingKeys.of(before, after);
         return run(job -> {
-            Removal.requireNoCopies(before);
-            Removal.requireNoCopies(after);
             Revision found = job.document().read();
-            if (LastMove.same(found.topology(), after)) {
+            if (!asked && found.storedReplicas() == 1) {
+                Removal.requireNoCopies(found.topology());
+                Removal.requireNoCopies(after);
+            }
+            MovingKeys moving = owners.withCopies(found.storedReplicas(), after.replicas());
+            if (LastMove.same(found.topology(), after) && found.storedReplicas() == after.replicas()) {
                 return end(job, End.MOVED, Cleanup.clear(job, found, Trust.in(before, after)));
             }
             if (!LastMove.same(found.topology(), before)) {
@@ -73,8 +85,35 @@ public final class Mover implements AutoCloseable {
                 Cleanup.clear(job, found, Trust.in(before, after))
                         .ifPresent(problem -> job.tally().note("of the move before, " + problem));
             }
-            return finish(job, new Attempts(job, moving).run());
+            Outcome outcome = finish(job, new Attempts(job, moving).run());
+            if (moving.isReplicated() && outcome.end() != End.OVERTAKEN) {
+                Cleanup.removal(job, () -> ReplicatedMove.forget(job, moving)).ifPresent(job.tally()::note);
+            }
+            return outcome;
         });
+    }
+
+    /**
+     * Finds what a recovery of a replicated topology would lose. It changes no key and publishes nothing.
+     *
+     * @throws MoveException if the topology is not replicated, or a node does not answer
+     */
+    public Loss surveyLoss() {
+        return new Recovery(Job.of(source, environment, options, waits)).survey();
+    }
+
+    /**
+     * Brings all nodes back into sync after more of them have lost their data than there are replicas. Each key keeps what the
+     * holder with data has that was in sync last. It fails if that would lose more than {@code accepted}.
+     */
+    public Outcome recover(Loss accepted) {
+        Job job = Job.of(source, environment, options, waits);
+        try {
+            new Recovery(job).run(accepted);
+            return end(job, End.MOVED, Optional.empty());
+        } catch (MoveException e) {
+            return end(job, End.FAILED, e.getMessage() + "; run clockwise recover again");
+        }
     }
 
     /** Ends the move that is under way, and removes its copies. Without one, it finishes the removal after the last. */

@@ -60,10 +60,13 @@ final class Servers implements AutoCloseable {
         return to(sides.targets());
     }
 
+    /** The connection to a node's server. */
+    AsyncNodeClient to(Node node) {
+        return Objects.requireNonNull(lines.get(MovingKeys.server(node)));
+    }
+
     private List<AsyncNodeClient> to(List<Node> some) {
-        return some.stream()
-                .map(node -> Objects.requireNonNull(lines.get(MovingKeys.server(node))))
-                .toList();
+        return some.stream().map(this::to).toList();
     }
 
     /** The connections that get no answer, each with the reason. */
@@ -106,9 +109,8 @@ final class Servers implements AutoCloseable {
     void sweep(List<AsyncNodeClient> some, MovingKeys leaving, KnownKeys known, Revision under, LongConsumer deleted) {
         job.waits().each(some, line -> {
             String server = MovingKeys.server(line.node());
-            Predicate<byte[]> doomed = key -> !leaving.toServer(key).equals(server)
-                    && leaving.fromServer(key).equals(server)
-                    && job.document().isStill(under);
+            Predicate<byte[]> doomed =
+                    key -> leaving.leaves(key, server) && job.document().isStill(under);
             Throttle throttle = job.options().throttle();
             return known.at(line.node())
                     .map(keys -> Sweep.remove(nodes, line, keys, doomed, throttle, deleted))

@@ -1,16 +1,14 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Planner;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -26,7 +24,6 @@ import org.slf4j.LoggerFactory;
 final class NotificationFilter {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationFilter.class);
 
-    private static final byte[] FENCE = InternalCommand.bytes(Fence.KEY);
     private static final int MOST_WAITING_BYTES = 1 << 20;
     private static final long NONE = -1;
 
@@ -70,7 +67,7 @@ final class NotificationFilter {
             return true;
         }
         byte[] key = Notifications.keyOf(channel, () -> message.payload(bytes));
-        if (key != null && !Arrays.equals(key, FENCE)) {
+        if (key != null && !ReservedKeys.has(key)) {
             onNotification(key, message, bytes);
         }
         return key != null;

@@ -108,7 +108,7 @@ public final class SubscriptionHub implements TableWatcher {
 
     private static List<Node> homes(RoutingTable table, Topic topic) {
         if (topic.isAtEveryNode()) {
-            return table.active();
+            return table.serving();
         }
         Node owner = Planner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
         return owner.isNone() ? List.of() : List.of(owner);

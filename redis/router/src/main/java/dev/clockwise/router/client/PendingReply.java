@@ -20,6 +20,7 @@ public final class PendingReply {
     /** Its request, if that may be served again. */
     private @Nullable ByteBuf request;
 
+    private @Nullable ReplyGate gate;
     private boolean dropped;
 
     /** Lets go of what is to become the reply. */
@@ -67,8 +68,27 @@ public final class PendingReply {
         return dropped || session.isClosed();
     }
 
+    /** From now on a node's reply waits for this gate. The router's own errors do not. */
+    public ReplyGate gate() {
+        ReplyGate closed = new ReplyGate(this);
+        gate = closed;
+        return closed;
+    }
+
+    /** The command was not carried out, so its gate no longer counts. */
+    public void removeGate() {
+        if (gate != null) {
+            gate.discard();
+            gate = null;
+        }
+    }
+
     /** The reply, which this owns from now on. */
-    public void complete(ByteBuf bytes) {
+    public void complete(ByteBuf arrived) {
+        ByteBuf bytes = gate == null || isDropped() ? arrived : gate.pass(arrived);
+        if (bytes == null) {
+            return;
+        }
         int length = bytes.readableBytes();
         ByteBuf admitted = session.admit(this, bytes);
         if (admitted != null) {
@@ -93,6 +113,7 @@ public final class PendingReply {
 
     /** An error as the reply. */
     public void error(String text) {
+        removeGate();
         if (!session.isClosed()) {
             complete(session.error(text));
         }
@@ -106,6 +127,7 @@ public final class PendingReply {
     /** The client is gone, or the request is postponed: nobody takes the reply. */
     void drop() {
         dropped = true;
+        removeGate();
         releaseRequest();
         if (drop != null) {
             drop.run();

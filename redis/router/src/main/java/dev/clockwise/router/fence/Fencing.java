@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The step of the handshake that admits a channel only if its version passes the server's {@link Fence}. Used in one event loop. */
 public final class Fencing implements Handshake.Step {
@@ -23,10 +24,17 @@ public final class Fencing implements Handshake.Step {
     private final TopologySource source;
     private final EventLoop loop;
     private final NodeOptions options;
+    private final Consumer<Handshake> before;
     private final Set<String> warnings = new HashSet<>();
 
     /** The source is asked when a node has no fence, or a newer one. */
     public Fencing(TopologySource source, EventLoop loop, NodeOptions options) {
+        this(source, loop, options, handshake -> {});
+    }
+
+    /** The same, where {@code before} sends its calls first and may refuse the channel. */
+    public Fencing(TopologySource source, EventLoop loop, NodeOptions options, Consumer<Handshake> before) {
+        this.before = before;
         this.source = source;
         this.loop = loop;
         this.options = options;
@@ -34,6 +42,7 @@ public final class Fencing implements Handshake.Step {
 
     @Override
     public void run(Handshake handshake) {
+        before.accept(handshake);
         FenceCheck.obey(this, handshake);
     }
 

@@ -5,6 +5,7 @@ import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.DoubtfulConnections;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
@@ -12,6 +13,7 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.StoreException;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Commands in flight end by the table with which they began. Thread-safe.
  */
 public final class Fleet implements AutoCloseable {
+
+    /** So long commands wait for a failover, or for the promotion of a node that has returned. */
+    private static final Duration FAILOVER_PATIENCE = Duration.ofSeconds(2);
 
     private final FleetOptions options;
     private final TopologySource source;
@@ -52,20 +58,31 @@ public final class Fleet implements AutoCloseable {
     /** Why the source has no good document now. It may come and go while a refusal stays. */
     private volatile @Nullable RuntimeException sourceProblem;
 
-    private Fleet(TopologySource source, Environment environment, FleetOptions options, Readmission readmission) {
+    private Fleet(
+            TopologySource source,
+            Environment environment,
+            FleetOptions options,
+            Readmission readmission,
+            BiConsumer<Handshake, RoutingTable> greeting) {
         this.options = options;
         this.source = source;
         Revision first = source.current();
         requireServable(first);
+        requirePolicyFits(first);
 
         state = new FleetState(
                 first,
                 options,
-                node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)));
+                node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)),
+                new Loops());
         Map<String, DoubtfulConnections> doubtful = new ConcurrentHashMap<>();
         for (EventLoop loop : environment.loops()) {
             Dialer dialer = new Dialer(
-                    environment, loop, options.nodes(), doubtful, new Fencing(source, loop, options.nodes()));
+                    environment,
+                    loop,
+                    options.nodes(),
+                    doubtful,
+                    new Fencing(source, loop, options.nodes(), handshake -> greeting.accept(handshake, state.table())));
             loops.put(loop, new FleetLoop(environment, loop, dialer, state, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
@@ -86,11 +103,29 @@ public final class Fleet implements AutoCloseable {
      * The nodes of a source's topology, in event loops of the caller's, who closes them after the fleet is closed.
      *
      * @param readmission runs before a node that was down serves again, under {@link FailurePolicy#REROUTE}
+     * @param greeting sends its calls in each handshake, before the fence is read, and may refuse the channel
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public static Fleet start(
-            TopologySource source, Environment environment, FleetOptions options, Readmission readmission) {
-        return new Fleet(source, environment, options, readmission);
+            TopologySource source,
+            Environment environment,
+            FleetOptions options,
+            Readmission readmission,
+            BiConsumer<Handshake, RoutingTable> greeting) {
+        return new Fleet(source, environment, options, readmission, greeting);
+    }
+
+    private final class Loops implements FleetState.Loops {
+
+        @Override
+        public void wake() {
+            wakeLoops();
+        }
+
+        @Override
+        public void afterPatience(Runnable task) {
+            controlLoop().after(FAILOVER_PATIENCE.toNanos(), task);
+        }
     }
 
     private void returned(Node node, @Nullable Throwable problem) {
@@ -131,6 +166,10 @@ public final class Fleet implements AutoCloseable {
         try {
             if (!foreseen) {
                 requireServable(revision);
+            }
+            requirePolicyFits(revision);
+            if (revision.version() == accepted.version() + 1) {
+                revision.requireReplicationKept(accepted.revision());
             }
             next = accepted.then(revision);
         } catch (IllegalArgumentException e) {
@@ -194,11 +233,28 @@ public final class Fleet implements AutoCloseable {
     /**
      * Refuses what a router cannot carry out.
      *
-     * @throws IllegalArgumentException if a node has no address
+     * @throws IllegalArgumentException if a node has no address, or the replication section describes another topology
      */
     public static void requireServable(Revision revision) {
+        revision.requireReplicationFits();
         revision.next().ifPresent(next -> next.nodes().forEach(NodeAddress::of));
         revision.topology().nodes().forEach(NodeAddress::of);
+    }
+
+    private void requirePolicyFits(Revision revision) {
+        if (options.policy() == FailurePolicy.REROUTE && revision.replication().isPresent()) {
+            throw new IllegalArgumentException("policy reroute does not fit a replicated topology, where replicas serve"
+                    + " for a node that is down: remove the policy");
+        }
+    }
+
+    /**
+     * A server has seen this version, and the store does not deliver it. The router serves no key until it has it. 0 takes that back.
+     *
+     * @hidden internal
+     */
+    public void behind(long version) {
+        state.behind(version);
     }
 
     /** How each node serves, in the order of their ids. */

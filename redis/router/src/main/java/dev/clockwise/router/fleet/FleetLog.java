@@ -3,6 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.util.HashMap;
@@ -34,20 +35,41 @@ public final class FleetLog implements FleetEvents {
             return;
         }
         Topology topology = revision.topology();
+        if (revision.replication().isPresent()) {
+            LOG.info(
+                    "topology of version {} is active, {} replicas: {}",
+                    revision.version(),
+                    revision.storedReplicas(),
+                    states(revision.replication().get()));
+            return;
+        }
         LOG.info(
                 "topology of version {} is active, epoch {}, {}",
                 revision.version(),
                 topology.epoch(),
                 Wording.plural(topology.nodes().size(), "node"));
-        warnOfSlips("the new topology", topology);
+        warnOfSlips("the new topology", revision);
+    }
+
+    private static String states(Replication section) {
+        return section.notInSync().isEmpty()
+                ? "all nodes are in sync"
+                : Wording.list(
+                        section.notInSync().stream()
+                                .map(member -> "node " + Wording.quoted(member.id()) + " is "
+                                        + member.state().word())
+                                .toList(),
+                        5);
     }
 
     /** Warns of what is served, but seldom meant. {@code subject} is what the warning calls it. */
-    public static void warnOfSlips(String subject, Topology topology) {
-        if (topology.replicas() > 1) {
+    public static void warnOfSlips(String subject, Revision revision) {
+        Topology topology = revision.topology();
+        if (topology.replicas() > 1 && revision.replication().isEmpty()) {
             LOG.warn(
-                    "{} has replicas: {}, but the router keeps no copies: each key is written to its owner only",
+                    "{} has replicas: {}, but replication has not begun: each key is written to its owner only; to begin it, run clockwise move --replicas {}",
                     subject,
+                    topology.replicas(),
                     topology.replicas());
         }
         if (topology.nodes().stream().noneMatch(Node::isActive)) {

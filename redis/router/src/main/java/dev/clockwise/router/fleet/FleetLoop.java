@@ -251,6 +251,11 @@ public final class FleetLoop {
         Future<?> unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
 
+    /** The router's options. */
+    public FleetOptions options() {
+        return state.options();
+    }
+
     /** The environment's bound on memory. */
     public Memory memory() {
         return environment.memory();
@@ -278,7 +283,7 @@ public final class FleetLoop {
 
     /** Any node that owns keys, one after the other, and rather one that is not down; {@link Node#NONE} if there is none. */
     public Node any() {
-        List<Node> active = table.active();
+        List<Node> active = table.serving();
         for (int i = 0; i < active.size(); i++) {
             Node node = active.get(Math.floorMod(turn++, active.size()));
             if (!table.isOut(node) && !to(node).isDown()) {

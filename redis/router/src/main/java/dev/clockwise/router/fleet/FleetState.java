@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The nodes of a router: the latest table of them, and how each serves. Changes happen one at a time, and are reported in their
@@ -23,18 +24,38 @@ final class FleetState {
     private final Consumer<Node> returning;
     private final Map<String, NodeHealth> healths = new HashMap<>();
     private final Map<String, String> reportedJoiners = new HashMap<>();
+    private final Reachability reachability = new Reachability();
+    private final Loops loops;
     private volatile RoutingTable table;
+
+    /** Counts the times that commands began to wait for a failover. */
+    private long waits;
+
+    /** The event loops of the router. */
+    interface Loops {
+
+        /** Lets each take the latest table. */
+        void wake();
+
+        /** Runs a task when commands have waited long enough for a failover. */
+        void afterPatience(Runnable task);
+    }
 
     /**
      * The nodes of a topology.
      *
      * @param returning hears, within the change, of a node that is coming back
      */
-    FleetState(Revision first, FleetOptions options, Consumer<Node> returning) {
+    FleetState(Revision first, FleetOptions options, Consumer<Node> returning, Loops loops) {
+        this.loops = loops;
         this.options = options;
         this.returning = returning;
         this.table = RoutingTable.of(first);
         first.topology().nodes().forEach(node -> healths.put(node.id(), health(node)));
+    }
+
+    FleetOptions options() {
+        return options;
     }
 
     /** The latest table. */
@@ -71,6 +92,14 @@ final class FleetState {
                 healths.put(node.id(), health(node));
             }
         }
+        for (Node node : table.activeOrJoining()) {
+            if (!next.has(Endpoint.of(node))) {
+                reachability.forget(MovingKeys.server(node));
+            }
+        }
+        if (next.membership() != null) {
+            beginPatience();
+        }
         show(next);
         first.run();
         for (Node node : now.nodes()) {
@@ -92,11 +121,47 @@ final class FleetState {
                 }
             });
         }
-        table = next.with(out, back);
+        table = next.membership() == null ? next.with(out, back) : next.with(reachability.next());
+    }
+
+    private void beginPatience() {
+        long wait = ++waits;
+        reachability.patient(true);
+        loops.afterPatience(() -> endPatience(wait));
+    }
+
+    private synchronized void endPatience(long wait) {
+        if (wait == waits) {
+            reachability.patient(false);
+            showReach();
+        }
+    }
+
+    /** Under replication, a command goes by what is reachable. {@code news} returns whether it has changed that. */
+    private synchronized void reach(Predicate<Reachability> news) {
+        if (news.test(reachability) && table.membership() != null) {
+            beginPatience();
+            showReach();
+        }
+    }
+
+    private void showReach() {
+        if (table.membership() != null) {
+            show(table);
+            loops.wake();
+        }
+    }
+
+    /** A server has seen this version. Nothing is served until the table has it. */
+    void behind(long version) {
+        reach(known -> known.sawVersion(version));
     }
 
     private void changed(Node node, NodeState before, NodeState now, String why) {
         show(table);
+        if (table.membership() != null) {
+            loops.wake();
+        }
         options.events().forEach(events -> events.onNode(node, before, now, why));
         if (now == NodeState.RETURNING) {
             returning.accept(node);
@@ -124,6 +189,7 @@ final class FleetState {
                 if (first) {
                     report(node, NodeHealth::connected);
                 }
+                reach(known -> known.connected(MovingKeys.server(node), this));
                 reached.accept(node);
             }
 
@@ -139,6 +205,7 @@ final class FleetState {
 
             @Override
             public void refused(Node node, String why) {
+                reach(known -> known.refused(MovingKeys.server(node), this, why));
                 report(node, first ? health -> health.failed(why) : health -> health.broke(why));
                 reportJoiner(node, why);
             }

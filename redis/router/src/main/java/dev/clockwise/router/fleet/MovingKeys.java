@@ -4,13 +4,16 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /**
  * Says from where to where a key moves between two topologies. Routers and movers both ask here, so they agree. A key
- * moves if its server changes, whatever the ids of the nodes are. Immutable, and thread-safe.
+ * moves if its server changes, whatever the ids of the nodes are. A replicated key moves if any of its servers does. Immutable, and thread-safe.
  */
 public final class MovingKeys {
 
@@ -22,7 +25,14 @@ public final class MovingKeys {
 
     private final Map<String, String> serversAfter;
 
-    private MovingKeys(Placement before, Placement after) {
+    /** On so many nodes each key is stored. */
+    private final int copiesBefore;
+
+    private final int copiesAfter;
+
+    private MovingKeys(Placement before, int copiesBefore, Placement after, int copiesAfter) {
+        this.copiesBefore = copiesBefore;
+        this.copiesAfter = copiesAfter;
         this.before = before;
         this.after = after;
         this.serversBefore = servers(before.topology());
@@ -41,7 +51,52 @@ public final class MovingKeys {
 
     /** The same for topologies that are placed already. */
     public static MovingKeys of(Placement before, Placement after) {
-        return new MovingKeys(before, after);
+        return new MovingKeys(before, 1, after, 1);
+    }
+
+    /** The same move for keys that are stored on so many nodes before it, and after it. */
+    public MovingKeys withCopies(int beforeMove, int afterMove) {
+        return new MovingKeys(before, beforeMove, after, afterMove);
+    }
+
+    /** The way back. */
+    public MovingKeys reversed() {
+        return new MovingKeys(after, copiesAfter, before, copiesBefore);
+    }
+
+    /** Whether keys have replicas before the move or after it. */
+    public boolean isReplicated() {
+        return copiesBefore > 1 || copiesAfter > 1;
+    }
+
+    /** On so many nodes each key is stored after the move. */
+    public int copiesAfter() {
+        return copiesAfter;
+    }
+
+    /** The {@linkplain #server servers} that store a key before the move, its owner's first. */
+    public List<String> fromServers(byte[] key) {
+        return holders(before, copiesBefore, serversBefore, key);
+    }
+
+    /** The same after the move. */
+    public List<String> toServers(byte[] key) {
+        return holders(after, copiesAfter, serversAfter, key);
+    }
+
+    private static List<String> holders(Placement placement, int copies, Map<String, String> servers, byte[] key) {
+        List<String> found = new ArrayList<>(copies);
+        for (Node node : placement.owners(key, copies)) {
+            found.add(servers.getOrDefault(node.id(), ""));
+        }
+        return found;
+    }
+
+    /** Whether a server stores a key before the move, and not after it. */
+    public boolean leaves(byte[] key, String server) {
+        return isReplicated()
+                ? !toServers(key).contains(server) && fromServers(key).contains(server)
+                : !toServer(key).equals(server) && fromServer(key).equals(server);
     }
 
     private static Map<String, String> servers(Topology topology) {
@@ -94,6 +149,10 @@ public final class MovingKeys {
     }
 
     boolean moves(byte[] key, int length) {
+        if (isReplicated()) {
+            byte[] whole = Arrays.copyOf(key, length);
+            return !fromServers(whole).equals(toServers(whole));
+        }
         return !serversBefore
                 .getOrDefault(before.owner(key, 0, length).id(), "")
                 .equals(serversAfter.getOrDefault(after.owner(key, 0, length).id(), ""));

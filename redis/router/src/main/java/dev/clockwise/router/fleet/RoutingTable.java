@@ -27,6 +27,8 @@ public final class RoutingTable {
     private final Set<String> returning;
 
     private final @Nullable MovingKeys moving;
+    private final @Nullable Membership membership;
+    private final List<Node> serving;
     private final List<Node> activeNext;
     private final boolean holds;
     private final boolean overdue;
@@ -35,6 +37,7 @@ public final class RoutingTable {
             Revision revision,
             Placement placement,
             @Nullable MovingKeys moving,
+            @Nullable Membership membership,
             Set<String> out,
             Set<String> returning,
             boolean overdue) {
@@ -45,6 +48,8 @@ public final class RoutingTable {
         this.out = out;
         this.returning = returning;
         this.moving = moving;
+        this.membership = membership;
+        this.serving = membership == null ? active : membership.serving();
         this.activeNext = moving == null ? active : activeIn(moving.after().topology());
         this.holds = revision.deadline().isPresent();
         this.overdue = overdue;
@@ -60,19 +65,26 @@ public final class RoutingTable {
     }
 
     private static RoutingTable plain(long version, Placement placement) {
-        return new RoutingTable(Revision.of(version, placement.topology()), placement, null, Set.of(), Set.of(), false);
+        return new RoutingTable(
+                Revision.of(version, placement.topology()), placement, null, null, Set.of(), Set.of(), false);
     }
 
     /** The table of a later document. It shares the placements that are built already. */
     RoutingTable then(Revision later) {
-        if (later.topology().equals(topology) && later.next().equals(revision.next())) {
-            return new RoutingTable(later, placement, moving, Set.of(), Set.of(), false);
+        Placement now = placement;
+        MovingKeys keys = moving;
+        if (!later.topology().equals(topology)
+                || !later.next().equals(revision.next())
+                || later.nextStoredReplicas() != revision.nextStoredReplicas()) {
+            now = placed(later.topology());
+            keys = later.next().isEmpty()
+                    ? null
+                    : MovingKeys.of(now, placed(later.next().get()))
+                            .withCopies(later.storedReplicas(), later.nextStoredReplicas());
         }
-        Placement now = placed(later.topology());
-        MovingKeys keys = later.next().isEmpty()
-                ? null
-                : MovingKeys.of(now, placed(later.next().get()));
-        return new RoutingTable(later, now, keys, Set.of(), Set.of(), false);
+        Membership members =
+                later.replication().isEmpty() ? null : Membership.of(later, now, keys == null ? null : keys.after());
+        return new RoutingTable(later, now, keys, members, Set.of(), Set.of(), false);
     }
 
     private Placement placed(Topology wanted) {
@@ -80,10 +92,12 @@ public final class RoutingTable {
         return near.topology().equals(wanted) ? near : near.changedTo(wanted);
     }
 
-    /** Whether a later document only carries on or ends the move of this table. Then nothing more must be prepared. */
+    /** Whether a later document only carries on or ends this table's move, or changes which nodes are in sync. Then nothing more must be prepared. */
     boolean foresees(Revision later) {
         if (moving == null) {
-            return false;
+            return membership != null
+                    && later.next().isEmpty()
+                    && later.topology().equals(topology);
         }
         Topology after = moving.after().topology();
         return later.next().isEmpty()
@@ -98,12 +112,44 @@ public final class RoutingTable {
 
     /** This table with others standing in for some nodes, and none for those that are coming back. */
     RoutingTable with(Set<String> nodesOut, Set<String> nodesReturning) {
-        return new RoutingTable(revision, placement, moving, Set.copyOf(nodesOut), Set.copyOf(nodesReturning), overdue);
+        return new RoutingTable(
+                revision, placement, moving, membership, Set.copyOf(nodesOut), Set.copyOf(nodesReturning), overdue);
+    }
+
+    /** This table with what the router knows about its replicated fleet. */
+    RoutingTable with(Reach reach) {
+        return new RoutingTable(
+                revision,
+                placement,
+                moving,
+                membership == null ? null : membership.with(reach),
+                out,
+                returning,
+                overdue);
+    }
+
+    /**
+     * Which nodes are in sync; null if the topology is not replicated.
+     *
+     * @hidden internal
+     */
+    public @Nullable Membership membership() {
+        return membership;
+    }
+
+    /** The nodes that serve keys: the active ones, but for those whose replicas serve in their place. */
+    public List<Node> serving() {
+        return serving;
+    }
+
+    /** Differs between two tables that may send a key to different connections. */
+    public long generation() {
+        return membership == null ? version() : version() ^ (membership.changes() << 40);
     }
 
     /** This table when its hold has lasted too long. */
     RoutingTable asOverdue() {
-        return new RoutingTable(revision, placement, moving, out, returning, true);
+        return new RoutingTable(revision, placement, moving, membership, out, returning, true);
     }
 
     /** The table after the switch, to prepare for it. Without a move it is this table. */
@@ -142,7 +188,7 @@ public final class RoutingTable {
     }
 
     /** Whether this node is a member at this address, now or after the move. */
-    boolean has(Endpoint endpoint) {
+    public boolean has(Endpoint endpoint) {
         return endpoint.isIn(topology)
                 || (moving != null && endpoint.isIn(moving.after().topology()));
     }

@@ -3,6 +3,7 @@ package dev.clockwise.router.node;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One turn of an event loop: it reads all that has arrived, and then flushes. Used in that loop.
@@ -14,6 +15,7 @@ public final class LoopFlush implements Runnable {
 
     private final EventLoop loop;
     private final List<Outgoing> dirty = new ArrayList<>();
+    private @Nullable Runnable last;
     private boolean scheduled;
     private long begun;
 
@@ -30,8 +32,14 @@ public final class LoopFlush implements Runnable {
         begin();
     }
 
+    /** Runs a task once, just before this turn's flush. What it sends leaves with the rest. There is room for one task. */
+    public void beforeFlush(Runnable task) {
+        last = task;
+        begin();
+    }
+
     /** When this turn first had something to send, in nanoseconds. So the clock is not read for each command. */
-    long nanoTime() {
+    public long nanoTime() {
         begin();
         return begun;
     }
@@ -46,6 +54,10 @@ public final class LoopFlush implements Runnable {
 
     @Override
     public void run() {
+        for (Runnable task = last; task != null; task = last) {
+            last = null;
+            task.run();
+        }
         scheduled = false;
         for (int i = 0; i < dirty.size(); i++) {
             dirty.get(i).flush();

@@ -483,6 +483,13 @@ public final class NodeConnection {
         }
     }
 
+    /** Ends the present channel. A shared connection opens another, which must pass the handshake. */
+    public void reconnect(String why) {
+        if (state == State.READY && link != null) {
+            link.lose(Cause.of(why));
+        }
+    }
+
     /** Takes no more calls, and closes when all have their replies. */
     public void close() {
         if (closing) {

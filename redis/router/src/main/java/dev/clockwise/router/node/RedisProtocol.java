@@ -39,4 +39,10 @@ public enum RedisProtocol {
         byte type = reply.getByte(reply.readerIndex());
         return type == '-' || type == '!';
     }
+
+    /** Whether a reply is nil, in either protocol. */
+    public static boolean isNothing(ByteBuf reply) {
+        byte type = reply.getByte(reply.readerIndex());
+        return type == '_' || ((type == '*' || type == '$') && reply.getByte(reply.readerIndex() + 1) == '-');
+    }
 }

@@ -43,10 +43,12 @@ final class BlockingCommands {
 
     private final FleetLoop loop;
     private final Planner planner;
+    private final ReplicatedWrites replicated;
     private final Consumer<Command> retry;
     private final Map<RedisClient, Wait> waits = new LinkedHashMap<>();
 
-    BlockingCommands(FleetLoop loop, Planner planner, Consumer<Command> retry) {
+    BlockingCommands(FleetLoop loop, Planner planner, ReplicatedWrites replicated, Consumer<Command> retry) {
+        this.replicated = replicated;
         this.retry = retry;
         this.loop = loop;
         this.planner = planner;
@@ -65,12 +67,14 @@ final class BlockingCommands {
             return;
         }
         Node node = planner.blockingNode(table, command.spec, command.request);
+        List<byte[]> copied = replicated.keys(table, command.spec, command.request);
         long waited = command.attempts == 1 ? 0 : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.blockedAt);
         byte[][] sent = waited == 0 ? words : BlockTimeout.shortened(command.spec.name(), words, waited);
         ByteBuf frame = waited == 0
                 ? command.request.frame().retain()
                 : RequestReader.request(ByteBufAllocator.DEFAULT, sent).frame();
-        Wait wait = new Wait(command, words, frame, table.version(), loop.pool().borrow(node, session.protocol()));
+        Wait wait = new Wait(command, words, frame, table, loop.pool().borrow(node, session.protocol()));
+        wait.replicate = replicated.after(command.client, command.pending, table, wait.connection, copied);
         waits.put(command.client, wait);
         if (command.spec.name().equals("xread")) {
             StreamEnds.note(wait.connection, words, wait.keys);
@@ -111,7 +115,8 @@ final class BlockingCommands {
         Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
         for (Wait wait : waits.values()) {
             Node node = wait.connection.node();
-            boolean needsName = now.isMoving() && wait.version < now.version();
+            // Under replication a command must run under a version that it has entered.
+            boolean needsName = (now.isMoving() || now.membership() != null) && wait.version < now.version();
             if (!wait.recalled
                     && (needsName
                             || !wait.keys.stream()
@@ -172,19 +177,25 @@ final class BlockingCommands {
         /** Of the table that it was sent by. */
         private final long version;
 
+        private final long generation;
+
         /** Whether the node is asked to unblock it. */
         private boolean recalled;
 
         /** Is done when no UNBLOCK for it is on its way. */
         private CompletableFuture<?> unblocking = CompletableFuture.completedFuture(null);
 
+        /** Copies its keys to their replicas. */
+        private Runnable replicate = () -> {};
+
         private boolean ended;
 
-        Wait(Command command, byte[][] words, ByteBuf frame, long version, NodeConnection connection) {
+        Wait(Command command, byte[][] words, ByteBuf frame, RoutingTable table, NodeConnection connection) {
             super(command.pending, frame, false);
             this.words = words;
             this.command = command;
-            this.version = version;
+            this.version = table.version();
+            this.generation = table.generation();
             this.keys = planner.keysOf(command.spec, command.request);
             this.connection = connection;
             this.keptBytes = 2L * frame.readableBytes();
@@ -216,6 +227,9 @@ final class BlockingCommands {
                 reply.release();
                 CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain());
             } else {
+                if (!RedisProtocol.isNothing(reply) && !RedisProtocol.isError(reply)) {
+                    replicate.run();
+                }
                 super.answered(reply);
             }
         }
@@ -225,12 +239,13 @@ final class BlockingCommands {
             waits.remove(command.client);
             connection.abort();
             if (failure.kind() == Failure.Kind.UNKNOWN) {
+                replicate.run();
                 super.failed(failure);
                 return;
             }
             // It was not sent. Perhaps a move has fenced the node while the connection was opened.
             loop.loop().execute(() -> {
-                if (!loop.isClosed() && loop.table().version() != version) {
+                if (!loop.isClosed() && loop.table().generation() != generation) {
                     sendAgain();
                 } else {
                     super.failed(failure);

@@ -5,6 +5,7 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
@@ -43,6 +44,9 @@ final class Command {
         this.request = request;
         this.pending = pending;
         this.number = ++client.lastCommand;
+        if (spec.kind() != CommandKind.READ) {
+            client.lastWrite = number;
+        }
     }
 
     /** Answers it here, without a node. */

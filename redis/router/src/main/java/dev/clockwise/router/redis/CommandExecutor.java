@@ -5,11 +5,13 @@ import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.router.route.Planner;
@@ -40,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class CommandExecutor {
     final BlockingCommands blocking;
+    final ReplicatedWrites replicated;
     private final FleetLoop loop;
     private final Planner planner;
     private final Scripts scripts;
@@ -51,13 +54,20 @@ final class CommandExecutor {
     /** The client that has waited longest is first. Its commands are in their order. */
     private final Map<RedisClient, SortedSet<Command>> waiting = new LinkedHashMap<>();
 
-    CommandExecutor(FleetLoop loop, Planner planner, Scripts scripts, LocalCommands local, MoveWaits moveWaits) {
+    CommandExecutor(
+            FleetLoop loop,
+            Planner planner,
+            Scripts scripts,
+            LocalCommands local,
+            MoveWaits moveWaits,
+            Replicator replicator) {
         this.loop = loop;
         this.planner = planner;
         this.scripts = scripts;
         this.local = local;
         this.moveWaits = moveWaits;
-        this.blocking = new BlockingCommands(loop, planner, this::retry);
+        this.replicated = new ReplicatedWrites(loop, planner, replicator);
+        this.blocking = new BlockingCommands(loop, planner, replicated, this::retry);
         this.listing = new KeyListing(planner);
         this.hub = new SubscriptionHub(loop);
     }
@@ -69,7 +79,11 @@ final class CommandExecutor {
         command.attempts++;
         try {
             if (command.treatment == Treatment.KEYED) {
-                owner = planner.onlyOwner(table, command.spec, request);
+                Node only = planner.onlyOwner(table, command.spec, request);
+                if (only != null && table.membership() != null) {
+                    replicated.behind(command, table, only, replicated.keys(table, command.spec, request));
+                }
+                owner = only;
             }
             if (owner != null) {
                 // The common case needs no plan: the call takes the request's own frame.
@@ -102,7 +116,8 @@ final class CommandExecutor {
 
     private void dispatch(Command command, RoutingTable table) {
         switch (command.treatment) {
-            case KEYED, SPLIT, ANY, CHANNEL -> send(command, table, plan(command, table));
+            case KEYED, SPLIT -> sendKeyed(command, table);
+            case ANY, CHANNEL -> send(command, table, plan(command, table));
             case EVERY -> atEveryNode(command, table);
             case SCAN -> listing.scan(command, table);
             case ELEMENT_SCAN ->
@@ -112,8 +127,21 @@ final class CommandExecutor {
             case SUBSCRIBE ->
                 command.client.subscriptions.serve(hub, table, command.spec, command.request, command.pending);
             case LOCAL -> local.serve(command);
-            case REFUSED -> throw new RefusedException(command.spec.refusal());
+            case REFUSED -> {
+                Membership membership = table.membership();
+                if (membership == null) {
+                    throw new RefusedException(command.spec.refusal());
+                }
+                replicated.serveWait(command, membership);
+            }
         }
+    }
+
+    private void sendKeyed(Command command, RoutingTable table) {
+        List<byte[]> keys = replicated.keys(table, command.spec, command.request);
+        Plan plan = plan(command, table);
+        replicated.behind(command, table, plan::nodeOfKey, keys);
+        send(command, table, plan);
     }
 
     private Plan plan(Command command, RoutingTable table) {
@@ -127,10 +155,15 @@ final class CommandExecutor {
             Planner.awaitSwitch(table);
             scripts.follow(command, table);
         }
+        Membership membership = table.membership();
+        if (membership != null && spec.kind() == CommandKind.DELETE) {
+            new ReplicatedFlush(command, table, membership, planner, replicated.replicator).start();
+            return;
+        }
         switch (spec.name()) {
             case "keys" -> listing.keys(command, table);
             case "randomkey" -> listing.randomKey(command, table);
-            case "dbsize", "info" -> KeyCounts.send(command, plan(command, table));
+            case "dbsize", "info" -> KeyCounts.send(command, table, plan(command, table));
             case "script|kill", "function|kill" -> kill(command, plan(command, table));
             default -> send(command, table, plan(command, table));
         }
@@ -196,8 +229,10 @@ final class CommandExecutor {
 
         @Override
         protected void failed(Failure failure) {
-            boolean mayRetry =
-                    failure.kind() == Failure.Kind.DOWN && command.unsent == null && command.request.hasArguments();
+            // A replica can answer a read that its primary has left unanswered.
+            boolean repeatable = failure.kind() == Failure.Kind.DOWN
+                    || (table.membership() != null && command.spec.kind() == CommandKind.READ);
+            boolean mayRetry = repeatable && command.unsent == null && command.request.hasArguments();
             if (mayRetry && loop.isOutdated(table) && !loop.isClosed()) {
                 command.unsent = failure;
                 retry(command);
@@ -209,6 +244,7 @@ final class CommandExecutor {
 
     /** Plans a command again that was surely not carried out. The caller keeps its reference to the request. */
     private void retry(Command command) {
+        command.pending.removeGate();
         keep(command);
         resumeSoon(command.client);
     }
@@ -262,7 +298,9 @@ final class CommandExecutor {
         int behind = own.size();
         for (Command command : own) {
             // A later command that does not wait may have been carried out.
-            boolean overtaken = client.lastCommand - command.number != --behind;
+            // Reads may pass each other.
+            boolean overtaken = client.lastCommand - command.number != --behind
+                    && (table.membership() == null || client.lastWrite >= command.number);
             if (command.unsent != null && overtaken) {
                 command.request.release();
                 command.pending.error(command.unsent.error());

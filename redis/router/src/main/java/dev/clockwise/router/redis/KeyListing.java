@@ -84,10 +84,10 @@ final class KeyListing {
         if (there >>> CURSOR_BITS != 0) {
             return cursorTooLarge(client, there);
         }
-        boolean last = there == 0 && index + 1 == table.active().size();
+        boolean last = there == 0 && index + 1 == table.serving().size();
         long at = there == 0 ? index + 1L : index;
         long next = last ? 0 : (there << NODE_BITS) | (firstNumber(table) + at);
-        List<ByteBuf> keys = visible(table, table.active().get(index), elements.get(1));
+        List<ByteBuf> keys = visible(table, table.serving().get(index), elements.get(1));
         return client.writing(out -> {
             out.array(2).blob(Long.toUnsignedString(next)).array(keys.size());
             keys.forEach(out::raw);
@@ -104,10 +104,10 @@ final class KeyListing {
         if (numbered != table.version()) {
             numbered = table.version();
             String servers = table.topology().epoch() + " "
-                    + table.active().stream().map(MovingKeys::server).toList();
+                    + table.serving().stream().map(MovingKeys::server).toList();
             long digest = Revision.digest(InternalCommand.bytes(servers));
             firstNumber =
-                    1 + Math.floorMod(digest, (1 << NODE_BITS) - table.active().size());
+                    1 + Math.floorMod(digest, (1 << NODE_BITS) - table.serving().size());
         }
         return firstNumber;
     }
@@ -128,7 +128,7 @@ final class KeyListing {
             if (RedisProtocol.isError(replies[i])) {
                 return replies[i].retainedDuplicate();
             }
-            keys.addAll(visible(table, table.active().get(i), replies[i]));
+            keys.addAll(visible(table, table.serving().get(i), replies[i]));
         }
         return ReplyJoins.array(keys, client);
     }

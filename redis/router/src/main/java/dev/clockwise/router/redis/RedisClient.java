@@ -16,12 +16,16 @@ public final class RedisClient implements ClientSession.Handler {
     private final ClientSession session;
     final Transaction transaction;
     final Subscriptions subscriptions;
+    final Receipts receipts = new Receipts();
     /** The name that the client gave itself; empty if none. */
     String name = "";
-    /** The version of the table when its last request was taken. A held one may leave later, but nothing follows it then. */
+    /** The generation of the table when its last request was taken. A held one may leave later, but nothing follows it then. */
     long servedBy;
     /** The number of its last command. */
     long lastCommand;
+
+    /** The number of its last command that was no read. */
+    long lastWrite;
 
     RedisClient(RedisCommands commands, ClientSession session) {
         this.commands = commands;

@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandKind;
@@ -34,14 +35,15 @@ public final class RedisCommands {
             Scripts scripts,
             Clients clients,
             Admission admission,
-            MoveWaits waits) {
+            MoveWaits waits,
+            Replicator replicator) {
         this.loop = loop;
         this.planner = planner;
         this.learned = learned;
         this.clients = clients;
         this.admission = admission;
         this.executor = new CommandExecutor(
-                loop, planner, scripts, new LocalCommands(clients, new Login(admission.users())), waits);
+                loop, planner, scripts, new LocalCommands(clients, new Login(admission.users())), waits, replicator);
         loop.routes(new RouteRevalidator(planner, learned));
         loop.watch(this::tableChanged);
     }
@@ -80,14 +82,14 @@ public final class RedisCommands {
         boolean smallRead = spec != null && isSmallRead(spec, treatment, request);
         // A new version may reach the same server on another connection. There a request could overtake earlier ones.
         if (session.inFlight() > 0
-                && (client.servedBy != table.version()
+                && (client.servedBy != table.generation()
                         || (spec != null && !queued && isServedAlone(spec, treatment))
                         || (!smallRead && session.expectsLargeReplies()))) {
             return false;
         }
-        client.servedBy = table.version();
+        client.servedBy = table.generation();
         PendingReply pending = session.nextReply();
-        String refusal = spec == null ? unknown(session, request) : refusal(client, spec, request);
+        String refusal = spec == null ? unknown(session, request) : refusal(client, table, spec, request);
         if (spec == null || !refusal.isEmpty()) {
             request.release();
             client.transaction.spoil();
@@ -112,6 +114,7 @@ public final class RedisCommands {
         return switch (treatment) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
             case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
+            case REFUSED -> spec.name().equals("wait");
             default -> false;
         };
     }
@@ -126,13 +129,15 @@ public final class RedisCommands {
     }
 
     /** Why this client may not send the command now; empty if it may. */
-    private static String refusal(RedisClient client, CommandSpec spec, Request request) {
+    private static String refusal(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
         if (!spec.accepts(request.arguments())) {
             return spec.arityError();
         }
         if (!client.session().requests().isLoggedIn() && !Login.isOpen(spec)) {
             return Login.REQUIRED;
         }
-        return spec.treatment() == Treatment.REFUSED ? spec.refusal() : client.subscriptions.refusal(spec);
+        boolean refused =
+                spec.treatment() == Treatment.REFUSED && !(spec.name().equals("wait") && table.membership() != null);
+        return refused ? spec.refusal() : client.subscriptions.refusal(spec);
     }
 }

@@ -6,10 +6,15 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.router.replication.ReplicationMeter;
+import dev.clockwise.router.replication.Replicator;
+import dev.clockwise.router.replication.Supervisor;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.ReplicaPolicy;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
 import java.time.Duration;
@@ -21,6 +26,8 @@ public final class RedisRouter implements AutoCloseable {
     private final LearnedCommands learned;
     private final Scripts scripts;
     private final Clients clients = new Clients();
+    private final ReplicationMeter replication = new ReplicationMeter();
+    private final Supervisor supervisor;
 
     /**
      * Starts a router. The source and the environment stay the caller's.
@@ -31,8 +38,8 @@ public final class RedisRouter implements AutoCloseable {
     public RedisRouter(TopologySource source, Environment environment, FleetOptions options, Duration standInLife) {
         FailoverPolicy standIns =
                 new FailoverPolicy(standInLife, environment.loops().get(0).ticker());
-        policy = new Holds(standIns);
-        fleet = Fleet.start(source, environment, options, standIns);
+        policy = new Holds(new ReplicaPolicy(options.replication(), standIns));
+        fleet = Fleet.start(source, environment, options, standIns, Incarnation::check);
         FleetLoop first = fleet.controlLoop();
         learned = LearnedCommands.learning(first);
         scripts = new Scripts(first, fleet.table());
@@ -42,12 +49,23 @@ public final class RedisRouter implements AutoCloseable {
         TrackingGuard guard = new TrackingGuard(first);
         first.watch(guard);
         first.loop().execute(() -> guard.changed(first.table()));
+        supervisor = new Supervisor(fleet, source, replication);
+        first.watch(supervisor);
+        first.loop().execute(() -> supervisor.changed(first.table()));
     }
 
     /** Makes the part that serves the clients of one event loop. */
     public RedisCommands commands(FleetLoop loop, Admission admission) {
         Planner planner = new Planner(loop, policy, admission.together());
-        return new RedisCommands(loop, planner, learned, scripts, clients, admission, fleet.waits());
+        return new RedisCommands(
+                loop,
+                planner,
+                learned,
+                scripts,
+                clients,
+                admission,
+                fleet.waits(),
+                new Replicator(loop, replication, supervisor::readStore));
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */
@@ -63,6 +81,11 @@ public final class RedisRouter implements AutoCloseable {
     /** Its nodes. */
     public Fleet fleet() {
         return fleet;
+    }
+
+    /** What its replication has done. */
+    public ReplicationMeter replication() {
+        return replication;
     }
 
     /** Its clients. */

@@ -17,6 +17,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -135,8 +136,10 @@ final class Scripts implements TableWatcher {
     @Override
     public void changed(RoutingTable now) {
         RoutingTable before = present;
+        Set<Node> returned = new HashSet<>(now.serving());
+        before.serving().forEach(returned::remove);
         List<Node> joined = now.activeOrJoining().stream()
-                .filter(node -> !needsScripts(node))
+                .filter(node -> !needsScripts(node) || (returned.contains(node) && now.membership() != null))
                 .toList();
         present = now;
         runs.keySet().retainAll(now.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));

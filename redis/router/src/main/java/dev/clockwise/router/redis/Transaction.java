@@ -58,6 +58,9 @@ final class Transaction {
     /** All keys that were watched or named. */
     private List<byte[]> keys = new ArrayList<>();
 
+    /** The keys that go to their replicas after EXEC, if the topology is replicated then. */
+    private List<byte[]> written = new ArrayList<>();
+
     private long bytes;
 
     /** The node of these keys; null if there are none, or if the table has changed. */
@@ -173,7 +176,14 @@ final class Transaction {
     /** A command between MULTI and EXEC. */
     private void queue(Command command, RoutingTable table) {
         requireAllowed(command.spec, command.request);
-        remember(nodeWith(table, command), command);
+        Node at = nodeWith(table, command);
+        List<byte[]> copied = executor.replicated.keys(table, command.spec, command.request);
+        int known = keys.size();
+        remember(at, command);
+        boolean writes = command.spec.kind() != CommandKind.READ && command.spec.kind() != CommandKind.KEYLESS;
+        if (writes || !copied.isEmpty()) {
+            written.addAll(keys.subList(known, keys.size()));
+        }
         bytes += command.request.frame().readableBytes() + OVERHEAD;
         if (client.session().reserveOrEvict(0)) {
             queued.add(new Queued(ByteBufUtil.getBytes(command.request.frame()), command.spec));
@@ -244,12 +254,12 @@ final class Transaction {
                 command.pending.error("EXECABORT Transaction discarded because its keys are no longer at one node:"
                         + " nothing was done; give them the same hash tag");
             } else if (at != null) {
-                send(connected(at), command.pending);
+                send(connected(at), command.pending, table);
             } else if (queued.isEmpty()) {
                 command.answer(out -> out.array(0));
             } else {
                 Planner.awaitSwitch(table);
-                send(connected(planner.anyNode()), command.pending);
+                send(connected(planner.anyNode()), command.pending, table);
             }
         } catch (RefusedException refused) {
             command.pending.error(DISCARDED + " " + refused.error());
@@ -258,11 +268,12 @@ final class Transaction {
     }
 
     /** Sends all from MULTI to EXEC. */
-    private void send(NodeConnection to, PendingReply pending) {
+    private void send(NodeConnection to, PendingReply pending, RoutingTable table) {
         List<Queued> commands = queued;
         Exec exec = new Exec(
                 to,
                 pending,
+                executor.replicated.after(client, pending, table, to, written),
                 !switched,
                 commands.stream().anyMatch(each -> each.spec().isScript()));
         pinned = null;
@@ -286,6 +297,7 @@ final class Transaction {
     private final class Exec extends RelayedCall {
         private final NodeConnection to;
         private final PendingReply pending;
+        private final Runnable replicate;
         private final boolean reusable;
 
         /** The error of a script can hold line ends, and then more bytes follow the reply. */
@@ -300,10 +312,11 @@ final class Transaction {
         /** Whether the node has accepted MULTI. Else it has taken each command by itself. */
         private boolean begun;
 
-        Exec(NodeConnection to, PendingReply pending, boolean reusable, boolean scripted) {
+        Exec(NodeConnection to, PendingReply pending, Runnable replicate, boolean reusable, boolean scripted) {
             super(pending, InternalCommand.frame("EXEC"), false);
             this.to = to;
             this.pending = pending;
+            this.replicate = replicate;
             this.reusable = reusable;
             this.scripted = scripted;
         }
@@ -333,6 +346,9 @@ final class Transaction {
 
         @Override
         protected void answered(ByteBuf reply) {
+            if (!(begun && RedisProtocol.isNothing(reply))) {
+                replicate.run();
+            }
             giveBack(to, reusable && !(scripted && mayHoldError(reply)), reply);
             if (!begun) {
                 reply.release();
@@ -353,6 +369,9 @@ final class Transaction {
         @Override
         protected void failed(Failure failure) {
             to.abort();
+            if (failure.kind() == Failure.Kind.UNKNOWN) {
+                replicate.run();
+            }
             note(failure.error());
             pending.error(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + cause);
         }
@@ -380,6 +399,7 @@ final class Transaction {
         node = null;
         queued = new ArrayList<>();
         keys = new ArrayList<>();
+        written = new ArrayList<>();
         bytes = 0;
     }
 
@@ -434,6 +454,7 @@ final class Transaction {
     void close() {
         queued = new ArrayList<>();
         keys = new ArrayList<>();
+        written = new ArrayList<>();
         if (pinned != null) {
             pinned.abort();
         }

@@ -17,6 +17,11 @@ public record Plan(
         Gather join,
         @SuppressWarnings("ArrayRecordComponent") int[] partOfKey) {
 
+    /** The node that gets the request's key of this index. */
+    public Node nodeOfKey(int key) {
+        return parts.get(partOfKey.length == 0 ? 0 : partOfKey[key]).node();
+    }
+
     /**
      * What one node is sent.
      *

@@ -3,10 +3,12 @@ package dev.clockwise.router.route;
 import dev.clockwise.Node;
 import dev.clockwise.hash.HashedPart;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Gather;
@@ -36,7 +38,6 @@ public final class Planner {
     public static final String NO_OWNER =
             "NODEDOWN no node has a weight above 0, so no key has an owner: give one a weight";
 
-    private static final byte[] FENCE = InternalCommand.bytes(Fence.KEY);
     private static final int[] UNCUT = {};
 
     private final FleetLoop loop;
@@ -78,7 +79,10 @@ public final class Planner {
                     UNCUT);
         }
         List<Route.To> routes = routes(
-                table, spec, request, spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.WRITE);
+                table,
+                spec,
+                request,
+                isCopied(table, spec) || spec.kind() != CommandKind.READ ? KeyPolicy.Use.WRITE : KeyPolicy.Use.READ);
         if (spec.treatment() != Treatment.SPLIT) {
             requireTogether(table, spec, request, routes, rule);
         } else if (!areAtOneNode(routes)) {
@@ -86,6 +90,15 @@ public final class Planner {
         }
         Node node = routes.isEmpty() ? anyNode() : routes.get(0).node();
         return new Plan(List.of(whole(node, request, routes)), Gather.NONE, UNCUT);
+    }
+
+    /** Whether a command's keys go from their primary to their replicas: it may write, or it is a quorum read. */
+    public boolean isCopied(RoutingTable table, CommandSpec spec) {
+        return table.membership() != null
+                && spec.kind() != CommandKind.KEYLESS
+                && (spec.kind() != CommandKind.READ
+                        || (loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM
+                                && spec.treatment() != Treatment.ELEMENT_SCAN));
     }
 
     /** The node at which a blocking command waits. */
@@ -133,7 +146,7 @@ public final class Planner {
 
     /** Whether this node, at this address, serves a key now. */
     public boolean serves(RoutingTable table, Node node, byte[] key, KeyPolicy.Use use) {
-        return !Arrays.equals(key, FENCE)
+        return !ReservedKeys.has(key)
                 && Endpoint.of(server(table, policy, key, use)).equals(Endpoint.of(node));
     }
 
@@ -146,17 +159,22 @@ public final class Planner {
         return policy.route(table, owner, key, use) instanceof Route.To to ? to.node() : Node.NONE;
     }
 
-    /** The owner of a key or a channel. No policy applies, because the clients of all routers must meet there. */
+    /** The owner of a key or a channel, or its primary. It follows from the document alone, because the clients of all routers must meet there. */
     public static Node ownerOf(RoutingTable table, byte[] name) {
-        return table.placement().owner(name);
+        Membership membership = table.membership();
+        return membership == null || membership.isCalm()
+                ? table.placement().owner(name)
+                : ReplicaPolicy.primary(membership, name);
     }
 
     /** Copies of a request's keys, or of its channels. */
     public List<byte[]> keysOf(CommandSpec spec, Request request) {
         findKeys(spec, request);
-        return IntStream.range(0, keys.size())
-                .mapToObj(i -> copy(request, keys.argument(i)))
-                .toList();
+        List<byte[]> copies = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            copies.add(copy(request, keys.argument(i)));
+        }
+        return copies;
     }
 
     /** A node for a command without keys. */
@@ -164,12 +182,17 @@ public final class Planner {
         return require(loop.any());
     }
 
-    /** All nodes that own keys: at least one. */
+    /** All nodes that serve keys: at least one. */
     public static List<Node> everyNode(RoutingTable table) {
         if (table.active().isEmpty()) {
             throw new RefusedException(NO_OWNER);
         }
-        return table.active();
+        Membership membership = table.membership();
+        if (membership != null && (membership.section().isRecovering() || membership.isBehind())) {
+            throw new RefusedException(
+                    "TRYAGAIN some keys have no in-sync copy that this router knows: nothing was done; see its log");
+        }
+        return table.serving();
     }
 
     private void findKeys(CommandSpec spec, Request request) {
@@ -224,9 +247,11 @@ public final class Planner {
         int length = request.length(argument);
         byte[] key = length <= scratch.length ? scratch : new byte[length];
         request.frame().getBytes(request.start(argument), key, 0, length);
-        if (length == FENCE.length && Arrays.equals(key, 0, length, FENCE, 0, length)) {
-            throw new RefusedException("ERR key '" + Fence.KEY
-                    + "' is reserved: nodes keep there which routers they let in; choose another key");
+        if (ReservedKeys.has(key, length)) {
+            String name = new String(key, 0, length, StandardCharsets.US_ASCII);
+            throw new RefusedException("ERR key '" + name + "' is reserved: nodes keep there "
+                    + (name.equals(Fence.KEY) ? "which routers they let in" : "the state of replication")
+                    + "; choose another key");
         }
         return key;
     }

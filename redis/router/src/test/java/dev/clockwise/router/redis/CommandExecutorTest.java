@@ -13,6 +13,8 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.replication.ReplicationMeter;
+import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
@@ -239,7 +241,8 @@ class CommandExecutorTest {
                                     new Scripts(loop, loop.table()),
                                     new Clients(),
                                     Admission.OPEN,
-                                    fleet.router().fleet().waits())
+                                    fleet.router().fleet().waits(),
+                                    new Replicator(loop, new ReplicationMeter(), () -> {}))
                             .open(Limits.DEFAULT, replies))
                     .get();
             loop.loop()

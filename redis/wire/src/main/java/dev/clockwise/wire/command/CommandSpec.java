@@ -31,11 +31,13 @@ public final class CommandSpec {
     private final int firstChannel;
     private final boolean oneChannel;
     private final boolean script;
+    private final boolean growing;
 
     CommandSpec(ServerCommand facts, Handling handling) {
         this.facts = facts;
         this.handling = handling;
         this.script = SCRIPTS.matcher(facts.name()).matches();
+        this.growing = facts.flags().contains("denyoom");
         this.rule = KeyRule.of(facts.name());
         this.keyCount = KeyCount.of(facts.name());
         this.keySpecs =
@@ -102,6 +104,11 @@ public final class CommandSpec {
         return handling.treatment() == Treatment.KEYED && rule.blocks(request)
                 ? Treatment.BLOCKING
                 : handling.treatment();
+    }
+
+    /** Whether it may make a key larger. A full server refuses such commands. */
+    public boolean mayGrow() {
+        return growing;
     }
 
     /** Whether it loads or runs a script or a function. */

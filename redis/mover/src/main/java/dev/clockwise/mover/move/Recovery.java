@@ -1,0 +1,143 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Refills all nodes that are not in sync, even if some keys then have no in-sync source. Routers never do that by themselves,
+ * because it accepts a loss. It may die at any moment: the document keeps which holder was in sync last.
+ */
+final class Recovery {
+
+    private static final int SAMPLE = 100_000;
+    private static final int MOST_TRIES = 5;
+
+    /** Routers hold the writes for so long before their primaries change. */
+    private static final Duration HOLD = Duration.ofMillis(200);
+
+    private final Job job;
+
+    /** The document in which the lost nodes are joining. */
+    private record Plan(Membership joining, Loss loss) {}
+
+    Recovery(Job job) {
+        this.job = job;
+    }
+
+    Loss survey() {
+        return plan(job.document().read()).loss();
+    }
+
+    private Plan plan(Revision found) {
+        Replication section = found.then(found.topology())
+                .replication()
+                .orElseThrow(() ->
+                        new MoveException("the topology is not replicated, so there are no replicas to recover from:"
+                                + " begin replication with clockwise move --replicas 2"));
+        Map<String, Incarnation> incarnations;
+        try (Servers servers = new Servers(job, found, all(found))) {
+            servers.silent().values().stream().findFirst().ifPresent(silence -> {
+                throw new MoveException(
+                        silence.getMessage() + "; a recovery needs every node: start a server there, even an empty"
+                                + " one, or give the node another address with clockwise topology apply");
+            });
+            servers.requireApart(Set.of());
+            incarnations = new Replicas(job, servers).claim();
+        }
+        long version = found.version() + 1;
+        for (Member member : section.members()) {
+            Node node = found.topology().node(member.id()).orElseThrow();
+            Incarnation now = Objects.requireNonNull(incarnations.get(MovingKeys.server(node)));
+            if (!now.name().equals(member.incarnation())) {
+                section = section.withFailed(section.member(member.id()).orElseThrow(), version);
+                section = section.with(
+                        section.member(member.id()).orElseThrow().withIncarnation(now.name(), now.empty()));
+            }
+        }
+        Membership joining = Membership.of(
+                found.thenMembers(section.withNotInSync(member -> member.withState(Member.State.JOINING))));
+        return new Plan(joining, loss(joining));
+    }
+
+    private static Sides all(Revision revision) {
+        List<Node> active =
+                revision.topology().nodes().stream().filter(Node::isActive).toList();
+        return new Sides(active, active);
+    }
+
+    private static Loss loss(Membership joining) {
+        long latest = joining.section().notInSync().stream()
+                .mapToLong(Member::since)
+                .max()
+                .orElse(0);
+        ReplicaSet set = new ReplicaSet();
+        double restarted = 0;
+        double outdated = 0;
+        double gone = 0;
+        for (int i = 0; i < SAMPLE && joining.section().isRecovering(); i++) {
+            Member best = set.load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
+                    .source()
+                    .member();
+            if (best.missing() == Member.Missing.ALL) {
+                gone++;
+            } else if (!best.isInSync() && best.since() == latest) {
+                restarted++;
+            } else if (!best.isInSync()) {
+                outdated++;
+            }
+        }
+        return new Loss(joining.section().notInSync(), restarted / SAMPLE, outdated / SAMPLE, gone / SAMPLE);
+    }
+
+    void run(Loss accepted) {
+        for (int tries = 1; ; tries++) {
+            try {
+                Plan plan = plan(job.document().read());
+                if (plan.loss().affected() > accepted.affected() || plan.loss().gone() > accepted.gone()) {
+                    throw new MoveException("more is lost by now than was accepted");
+                }
+                if (!plan.loss().isNothingToDo()) {
+                    attempt(plan.joining());
+                }
+                return;
+            } catch (MoveException e) {
+                if (!e.isRetryable() || tries == MOST_TRIES) {
+                    throw e;
+                }
+                job.tally().note("the recovery begins again: " + e.getMessage());
+            }
+        }
+    }
+
+    private void attempt(Membership joining) {
+        job.tally().step(Step.BEGIN);
+        Revision begun = job.document().publish(joining.revision());
+        job.tally().step(Step.COPY);
+        try (Servers servers = new Servers(job, begun, all(begun))) {
+            new Replicas(job, servers).refill(joining);
+        }
+        job.tally().step(Step.SWITCH);
+        Revision hold = job.document()
+                .publish(begun.thenMembers(
+                        joining.section().withNotInSync(member -> member.withState(Member.State.PROMOTING))));
+        job.waits().pause(HOLD);
+        job.document()
+                .publish(hold.thenMembers(joining.section()
+                        .withNotInSync(
+                                member -> Member.inSync(member.id(), member.incarnation(), hold.version() + 1))));
+    }
+}

@@ -1,0 +1,237 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.mover.move.Loss;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
+import dev.clockwise.router.fleet.ReplicationOptions.Reads;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Member;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes of a replicated fleet fail and return, and one router deals with that. */
+class FailoverTest {
+
+    private static final int KEYS = 300;
+
+    @TempDir
+    Path folder;
+
+    private static List<String> history(ReplicatedFleet fleet) {
+        try (TopologySource source = TopologySource.open(fleet.router.file())) {
+            return source.history().stream().map(HistoryEntry::command).toList();
+        }
+    }
+
+    @Test
+    void aKilledNodeIsFailedOverAndRefilledWhenItComesBackEmpty() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "old");
+            String key = fleet.keyAt("w", "b");
+            assertThat(client.ask("WAIT 1 0")).isEqualTo(":1\r\n");
+            fleet.kill("b");
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(client.ask("GET k" + i)).isEqualTo(bulk("old" + i));
+            }
+            assertThat(client.ask("INCR " + key)).isEqualTo(":1\r\n");
+            assertThat(client.ask("WAIT 1 0")).isEqualTo(":0\r\n");
+            assertThat(fleet.member("b").state()).isEqualTo(Member.State.OUT_OF_SYNC);
+            assertThat(client.ask("KEYS k*")).startsWith("*" + KEYS + "\r\n");
+            fleet.fill(KEYS, "new");
+
+            fleet.start("b");
+            int writes = 1;
+            while (!fleet.member("b").isInSync()) {
+                assertThat(client.ask("GET " + key)).isEqualTo(bulk("" + writes));
+                assertThat(client.ask("INCR " + key)).isEqualTo(":" + ++writes + "\r\n");
+            }
+            assertThat(fleet.at("b", "GET " + key)).isEqualTo(bulk("" + writes));
+            fleet.assertPlaced(KEYS, "new");
+            assertThat(history(fleet)).anyMatch(line -> line.contains("by a full refill"));
+        }
+    }
+
+    @Test
+    void aPausedNodeGetsOnlyTheHintedKeysAndNoDeletedKeyReturns() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "old");
+            String deleted = fleet.keyAt("d", "b");
+            String counter = fleet.keyAt("c", "a", "b");
+            client.ask("SET " + deleted + " v");
+            fleet.server("b").signal("STOP");
+            try {
+                assertThat(client.ask("INCR " + counter))
+                        .as("a write waits for the failover of its replica")
+                        .isEqualTo(":1\r\n");
+                assertThat(client.ask("DEL " + deleted)).isEqualTo(":1\r\n");
+                await(() -> Stream.of("a", "c")
+                                .mapToLong(fleet.router.router().replication()::hints)
+                                .sum()
+                        == 2);
+            } finally {
+                fleet.server("b").signal("CONT");
+            }
+            fleet.awaitState("b", Member.State.IN_SYNC);
+            assertThat(client.ask("GET " + deleted)).isEqualTo("$-1\r\n");
+            assertThat(fleet.at("b", "GET " + counter)).isEqualTo(bulk("1"));
+            assertThat(history(fleet)).anyMatch(line -> line.contains("got 2 keys by hinted handoff"));
+        }
+    }
+
+    @Test
+    void lostHintsLeadToAFullRefillAndAFlushedNodeIsFailedOver() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
+            fleet.fill(KEYS, "old");
+            fleet.server("b").signal("STOP");
+            try {
+                fleet.awaitState("b", Member.State.OUT_OF_SYNC);
+                fleet.fill(KEYS, "new");
+                assertThat(fleet.at("a", "DEL clockwise:replication:hints")).isEqualTo(":1\r\n");
+            } finally {
+                fleet.server("b").signal("CONT");
+            }
+            fleet.awaitState("b", Member.State.IN_SYNC);
+            fleet.assertPlaced(KEYS, "new");
+
+            String incarnation = fleet.member("c").incarnation();
+            fleet.at("c", "FLUSHALL");
+            await(() -> fleet.member("c").isInSync()
+                    && !fleet.member("c").incarnation().equals(incarnation));
+            fleet.assertPlaced(KEYS, "new");
+        }
+    }
+
+    @Test
+    void aNodeThatRestartsFromAnOldSnapshotLosesItsOldValues(@TempDir Path disk) throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "old");
+            String deleted = fleet.keyAt("d", "b");
+            client.ask("SET " + deleted + " v");
+            fleet.snapshot("b", disk);
+            client.ask("DEL " + deleted);
+            fleet.fill(KEYS, "new");
+            String incarnation = fleet.member("b").incarnation();
+            fleet.kill("b");
+            fleet.start("b", "--dir", disk.toString());
+            assertThat(fleet.at("b", "GET " + deleted)).isEqualTo(bulk("v"));
+            while (!fleet.member("b").isInSync()
+                    || fleet.member("b").incarnation().equals(incarnation)) {
+                assertThat(client.ask("GET " + deleted)).isEqualTo("$-1\r\n");
+            }
+            assertThat(fleet.at("b", "GET " + deleted)).isEqualTo("$-1\r\n");
+            fleet.assertPlaced(KEYS, "new");
+        }
+    }
+
+    @Test
+    void writesNeedTheirQuorumAndQuorumReadsToo() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(
+                        folder, 3, 2, new ReplicationOptions(Acknowledge.ALL, 2, Reads.QUORUM, 1 << 20));
+                TestClient client = fleet.router.talk()) {
+            String key = fleet.keyAt("k", "a", "b");
+            String other = fleet.keyAt("k", "a", "c");
+            fleet.at("a", "SET " + key + " unconfirmed");
+            assertThat(client.ask("GET " + key)).isEqualTo(bulk("unconfirmed"));
+            assertThat(fleet.at("b", "GET " + key))
+                    .as("a quorum read writes back")
+                    .isEqualTo(bulk("unconfirmed"));
+            fleet.kill("b");
+            fleet.awaitState("b", Member.State.OUT_OF_SYNC);
+            assertThat(client.ask("SET " + key + " v"))
+                    .startsWith("-NOREPLICAS 1 of this key's 2 copies are in sync, and 2 must be");
+            assertThat(client.ask("GET " + key)).startsWith("-NOREPLICAS");
+            assertThat(fleet.at("a", "GET " + key)).isEqualTo(bulk("unconfirmed"));
+            assertThat(client.ask("SET " + other + " v")).isEqualTo("+OK\r\n");
+        }
+    }
+
+    @Test
+    void anEarlyAnswerDoesNotWaitForTheReplicaButWaitDoes() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(
+                        folder, 2, 2, new ReplicationOptions(Acknowledge.PRIMARY, 0, Reads.PRIMARY, 1 << 20));
+                TestClient client = fleet.router.talk()) {
+            String key = fleet.keyAt("k", "a", "b");
+            fleet.server("b").signal("STOP");
+            try {
+                assertThat(client.ask("SET " + key + " v")).isEqualTo("+OK\r\n");
+                assertThat(client.ask("WAIT 1 20")).isEqualTo(":0\r\n");
+                assertThat(fleet.member("b").isInSync()).isTrue();
+            } finally {
+                fleet.server("b").signal("CONT");
+            }
+            assertThat(client.ask("WAIT 1 0")).isEqualTo(":1\r\n");
+            assertThat(fleet.at("b", "GET " + key)).isEqualTo(bulk("v"));
+        }
+    }
+
+    @Test
+    void theLossOfMoreNodesThanReplicasWaitsForARecoveryThatNamesIt() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "v");
+            String gone = fleet.keyAt("k", "a", "b");
+            fleet.kill("a");
+            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
+            fleet.kill("b");
+            assertThatThrownBy(() -> fleet.withMover(Mover::surveyLoss))
+                    .hasMessageContaining("a recovery needs every node");
+            fleet.start("a");
+            fleet.start("b");
+            assertThat(client.ask("GET " + gone)).startsWith("-NODEDOWN").contains("clockwise recover");
+            assertThat(fleet.member("b").isInSync()).isTrue();
+
+            Loss loss = fleet.withMover(Mover::surveyLoss);
+            assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
+            assertThat(fleet.withMover(mover -> mover.recover(loss)).problem()).isNull();
+            await(() -> fleet.router
+                            .revision()
+                            .replication()
+                            .orElseThrow()
+                            .notInSync()
+                            .isEmpty()
+                    && fleet.member("b").since() > fleet.member("c").since());
+            for (int i = 0; i < KEYS; i++) {
+                boolean lost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
+                assertThat(client.ask("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));
+            }
+        }
+    }
+
+    @Test
+    void aFleetThatRestartsFromItsDisksIsRecoveredWhole(@TempDir Path disks) throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
+            fleet.fill(KEYS, "v");
+            List<String> ids = List.of("a", "b", "c");
+            for (String id : ids) {
+                fleet.snapshot(id, Files.createDirectory(disks.resolve(id)));
+            }
+            ids.forEach(fleet::kill);
+            fleet.start("a", "--dir", disks.resolve("a").toString());
+            fleet.start("b");
+            fleet.start("c", "--dir", disks.resolve("c").toString());
+
+            Loss loss = fleet.withMover(Mover::surveyLoss);
+            assertThat(loss.gone()).isZero();
+            assertThat(loss.affected()).isEqualTo(1);
+            assertThat(fleet.withMover(mover -> mover.recover(loss)).problem()).isNull();
+            fleet.assertPlaced(KEYS, "v");
+            assertThat(fleet.withMover(Mover::surveyLoss).isNothingToDo()).isTrue();
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
+import dev.clockwise.router.fleet.ReplicationOptions.Reads;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each kind of command under replication, while all nodes are in sync. */
+class ReplicatedCommandsTest {
+
+    private static ReplicatedFleet fleet;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        fleet = ReplicatedFleet.of(folder, 3, 2, new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 100_000));
+    }
+
+    @AfterAll
+    static void stop() {
+        fleet.close();
+    }
+
+    /** Asks each holder of a key, and returns the reply on which they agree. No other node has the key. */
+    private static String atHolders(String key, String line) throws IOException {
+        Set<String> replies = new HashSet<>();
+        for (String id : List.of("a", "b", "c")) {
+            if (fleet.holders(key).contains(id)) {
+                replies.add(fleet.at(id, line));
+            } else {
+                assertThat(fleet.at(id, "EXISTS " + key)).isEqualTo(":0\r\n");
+            }
+        }
+        assertThat(replies).as(line).hasSize(1);
+        return replies.iterator().next();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "string | SET string v | GET string | v",
+                "counter | INCRBY counter 17 | GET counter | 17",
+                "hash | HSET hash f v | HGET hash f | v",
+                "list | RPUSH list x y | LINDEX list 1 | y",
+                "set | SADD set m | SRANDMEMBER set | m",
+                "zset | ZADD zset 3 m | ZSCORE zset m | 3",
+                "stream | XADD stream 7-7 f v | XRANGE stream - + | 7-7",
+                "script | EVAL return(redis.call('SET',KEYS[1],'v')) 1 script | GET script | v"
+            })
+    void aWriteOfEachTypeIsAtAllHoldersWhenItIsAnswered(String key, String write, String read, String part)
+            throws IOException {
+        try (TestClient client = fleet.router.talk()) {
+            assertThat(client.ask(write)).doesNotStartWith("-");
+            assertThat(atHolders(key, read)).contains(bulk(part));
+            assertThat(client.ask("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
+            assertThat(fleet.at(fleet.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
+            assertThat(client.ask("PERSIST " + key)).isEqualTo(":1\r\n");
+            assertThat(atHolders(key, "PTTL " + key)).isEqualTo(":-1\r\n");
+            assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");
+            assertThat(atHolders(key, "EXISTS " + key)).isEqualTo(":0\r\n");
+        }
+    }
+
+    @Test
+    void aCommandOnManyKeysReachesTheReplicasOfEachInBothProtocols() throws IOException {
+        try (TestClient client = fleet.router.talk()) {
+            client.ask("HELLO 3");
+            String pairs =
+                    IntStream.range(0, 1500).mapToObj(i -> "k" + i + " m" + i).collect(Collectors.joining(" "));
+            assertThat(client.ask("MSET " + pairs)).isEqualTo("+OK\r\n");
+        }
+        fleet.assertPlaced(1500, "m");
+        fleet.fill(1500, "p");
+        fleet.assertPlaced(1500, "p");
+    }
+
+    @Test
+    void largeValuesAreTakenInSeveralSteps() throws IOException {
+        String value = "x".repeat(90_000);
+        try (TestClient client = fleet.router.talk()) {
+            String pairs = IntStream.range(0, 30)
+                    .mapToObj(i -> "{large}" + i + " " + value)
+                    .collect(Collectors.joining(" "));
+            assertThat(client.ask("MSET " + pairs)).isEqualTo("+OK\r\n");
+            for (int i = 0; i < 30; i++) {
+                assertThat(atHolders("{large}" + i, "STRLEN {large}" + i)).isEqualTo(":90000\r\n");
+            }
+        }
+    }
+
+    @Test
+    void aTransactionAndABlockedCommandAreCopied() throws IOException {
+        try (TestClient client = fleet.router.talk();
+                TestClient worker = fleet.router.talk()) {
+            worker.send("BLMOVE", "{q}jobs", "{q}taken", "LEFT", "RIGHT", "0");
+            await(() ->
+                    fleet.at(fleet.holders("{q}jobs").get(0), "INFO clients").contains("blocked_clients:1"));
+            for (String line : List.of("WATCH {q}count", "MULTI", "INCR {q}count", "RPUSH {q}jobs one two")) {
+                assertThat(client.ask(line)).startsWith("+");
+            }
+            assertThat(client.ask("EXEC")).isEqualTo("*2\r\n:1\r\n:2\r\n");
+            assertThat(atHolders("{q}count", "GET {q}count")).isEqualTo(bulk("1"));
+            assertThat(new String(worker.read(), ISO_8859_1)).isEqualTo(bulk("one"));
+            assertThat(atHolders("{q}jobs", "LRANGE {q}jobs 0 -1")).isEqualTo("*1\r\n" + bulk("two"));
+            assertThat(atHolders("{q}taken", "LRANGE {q}taken 0 -1")).isEqualTo("*1\r\n" + bulk("one"));
+        }
+    }
+
+    @Test
+    void writesGoOnAfterTheScriptCacheWasFlushed() throws IOException {
+        try (TestClient client = fleet.router.talk()) {
+            assertThat(client.ask("SET flushed 1")).isEqualTo("+OK\r\n");
+            assertThat(client.ask("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
+            assertThat(client.ask("INCR flushed")).isEqualTo(":2\r\n");
+            assertThat(atHolders("flushed", "GET flushed")).isEqualTo(bulk("2"));
+        }
+    }
+
+    @Test
+    void listsShowEachKeyOnceAndAFlushKeepsTheNodesInSync() throws IOException {
+        long version = fleet.router.revision().version();
+        try (TestClient client = fleet.router.talk()) {
+            assertThat(client.ask("FLUSHALL")).isEqualTo("+OK\r\n");
+            fleet.fill(700, "v");
+            assertThat(client.ask("DBSIZE")).isEqualTo(":700\r\n");
+            assertThat(client.ask("KEYS *")).startsWith("*700\r\n").doesNotContain("clockwise");
+            assertThat(client.ask("GET clockwise:replication"))
+                    .startsWith("-ERR key 'clockwise:replication' is reserved");
+            assertThat(client.ask("FLUSHDB ASYNC")).isEqualTo("+OK\r\n");
+            assertThat(client.ask("DBSIZE")).isEqualTo(":0\r\n");
+            assertThat(client.ask("SET after flush")).isEqualTo("+OK\r\n");
+        }
+        assertThat(atHolders("k1", "EXISTS k1")).isEqualTo(":0\r\n");
+        assertThat(fleet.router.revision().version()).isEqualTo(version);
+    }
+
+    @Test
+    void aKeyAboveTheLimitIsCopiedButMayNotGrow() throws IOException {
+        String part = "x".repeat(60_000);
+        try (TestClient client = fleet.router.talk()) {
+            assertThat(client.ask("SET huge " + part + part))
+                    .startsWith(
+                            "-TOOLARGE a value for key huge has 120000 bytes, and a replicated key may have 100000");
+            client.ask("APPEND growing " + part);
+            assertThat(client.ask("APPEND growing " + part)).isEqualTo(":120000\r\n");
+            assertThat(atHolders("growing", "STRLEN growing")).isEqualTo(":120000\r\n");
+            assertThat(client.ask("APPEND growing x")).startsWith("-TOOLARGE key growing has 120000 bytes");
+            assertThat(client.ask("SET growing small")).isEqualTo("+OK\r\n");
+            assertThat(client.ask("APPEND growing x")).isEqualTo(":6\r\n");
+        }
+    }
+
+    @Test
+    void aSubscriberHearsOfAWriteOnce() throws IOException {
+        for (String id : List.of("a", "b", "c")) {
+            fleet.at(id, "CONFIG SET notify-keyspace-events KA");
+        }
+        try (TestClient client = fleet.router.talk();
+                TestClient listener = fleet.router.talk()) {
+            listener.ask("PSUBSCRIBE __keyspace@0__:*");
+            client.ask("HSET {n}1 f v");
+            client.ask("HSET {n}2 f v");
+            assertThat(new String(listener.read(), ISO_8859_1)).contains("{n}1", "hset");
+            assertThat(new String(listener.read(), ISO_8859_1)).contains("{n}2", "hset");
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves of a replicated fleet on real servers. */
+class ReplicatedMoveTest {
+
+    private static final int KEYS = 400;
+
+    @TempDir
+    Path folder;
+
+    /** Counts on some keys until it is closed. Each reply must be the next number. */
+    private static final class Counting implements AutoCloseable {
+
+        private final AtomicBoolean over = new AtomicBoolean();
+        private final CompletableFuture<Void> work;
+
+        Counting(ReplicatedFleet fleet) {
+            work = CompletableFuture.runAsync(() -> count(fleet), task -> new Thread(task, "counting").start());
+        }
+
+        private void count(ReplicatedFleet fleet) {
+            try (TestClient client = fleet.router.talk()) {
+                for (int round = 1; !over.get(); round++) {
+                    for (int i = 0; i < 20; i++) {
+                        client.send("INCR", "counter" + i);
+                    }
+                    for (int i = 0; i < 20; i++) {
+                        assertThat(new String(client.read(), ISO_8859_1)).isEqualTo(":" + round + "\r\n");
+                    }
+                    Thread.sleep(2);
+                }
+            } catch (IOException | InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            over.set(true);
+            work.join();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // the counting only runs meanwhile
+    void replicationBeginsChangesAndEndsUnderTraffic() throws Exception {
+        try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT);
+                Counting counting = new Counting(fleet)) {
+            fleet.fill(KEYS, "v");
+            Node d = fleet.start("d");
+            Node e = fleet.start("e");
+            List<UnaryOperator<Topology>> changes = List.of(
+                    topology -> topology.withReplicas(2),
+                    topology -> topology.plus(d),
+                    topology -> topology.with(d.withWeight(3)).withReplicas(3),
+                    topology -> topology.minus("a").plus(e).withReplicas(2),
+                    topology -> topology.withReplicas(1));
+            for (UnaryOperator<Topology> change : changes) {
+                fleet.move(change);
+                fleet.assertPlaced(KEYS, "v");
+            }
+            assertThat(fleet.router.revision().replication()).isEmpty();
+            for (String id : List.of("a", "b", "e")) {
+                assertThat(fleet.at(id, "KEYS clockwise:replication*")).isEqualTo("*0\r\n");
+            }
+        }
+    }
+
+    @Test
+    void aDocumentWithReplicasIsServedAsBeforeUntilReplicationIsAskedFor() throws Exception {
+        try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT)) {
+            fleet.router.change(fleet.router.topology().withReplicas(2).withEpoch(2));
+            fleet.fill(KEYS, "v");
+            assertThat(fleet.router.revision().storedReplicas()).isEqualTo(1);
+            fleet.assertPlaced(KEYS, "v");
+            Topology same = fleet.router.revision().topology();
+            assertThat(fleet.withMover(mover -> mover.move(same, same)).problem())
+                    .contains("replicas: 2");
+
+            fleet.move(UnaryOperator.identity());
+            assertThat(fleet.router.revision().storedReplicas()).isEqualTo(2);
+            fleet.assertPlaced(KEYS, "v");
+        }
+    }
+
+    @Test
+    void deadNodesAreReplacedAndRemovedFromTheirReplicas() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
+            fleet.fill(KEYS, "v");
+            fleet.kill("b");
+            fleet.awaitState("b", Member.State.OUT_OF_SYNC);
+            assertThat(fleet.tryMove(topology -> topology.withReplicas(1)).problem())
+                    .contains("is not in sync");
+            Node other = fleet.startElsewhere("b");
+            fleet.move(topology -> topology.with(other));
+            assertThat(fleet.member("b").isInSync()).isTrue();
+            fleet.assertPlaced(KEYS, "v");
+
+            fleet.kill("c");
+            fleet.awaitState("c", Member.State.OUT_OF_SYNC);
+            fleet.move(topology -> topology.minus("c"));
+            fleet.assertPlaced(KEYS, "v");
+        }
+    }
+
+    @Test
+    void aChangeOfHoldersWithoutAMoveIsRefused() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
+            Revision present = fleet.router.revision();
+            Revision smaller = present.then(present.topology().minus("c"));
+            Revision bare = Revision.of(present.version() + 1, present.topology());
+            try (TopologySource source = TopologySource.open(fleet.router.file())) {
+                assertThatThrownBy(() -> source.propose(present.version(), smaller, "test")
+                                .toCompletableFuture()
+                                .join())
+                        .hasMessageContaining("use clockwise move");
+                assertThatThrownBy(() -> source.propose(present.version(), bare, "test")
+                                .toCompletableFuture()
+                                .join())
+                        .hasMessageContaining("lacks its replication section");
+            }
+            fleet.router.replace(TopologyDocument.write(bare, DocumentFormat.YAML));
+            await(() ->
+                    String.valueOf(fleet.router.router().fleet().refusal()).contains("lacks its replication section"));
+            fleet.router.replace(
+                    TopologyDocument.write(smaller.withVersion(present.version() + 2), DocumentFormat.YAML));
+            await(() -> String.valueOf(fleet.router.router().fleet().refusal()).contains("use clockwise move"));
+            assertThat(fleet.router.revision()).isEqualTo(present);
+        }
+    }
+}

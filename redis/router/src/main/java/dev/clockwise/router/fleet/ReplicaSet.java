@@ -1,0 +1,172 @@
+package dev.clockwise.router.fleet;
+
+import dev.clockwise.Node;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The holders of one key: its preference list, and behind that the holders that a move adds. It is loaded for one key after
+ * another, and allocates nothing. Not thread-safe.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public final class ReplicaSet {
+
+    private Node[] nodes = {};
+    private Node[] nextNodes = {};
+    private Holder[] holders = {};
+    private int size;
+
+    /** The holders before this index have the key under the present topology. */
+    private int present;
+
+    /** The index of the primary, or {@link #present} if no holder is in sync. */
+    private int primary;
+
+    private int inSync;
+
+    /** Loads the key that is the first {@code length} bytes of an array. */
+    public ReplicaSet load(Membership membership, byte[] key, int length) {
+        Revision revision = membership.revision();
+        if (nodes.length != revision.storedReplicas() || nextNodes.length != revision.nextStoredReplicas()) {
+            nodes = new Node[revision.storedReplicas()];
+            nextNodes = new Node[revision.nextStoredReplicas()];
+            holders = new Holder[nodes.length + nextNodes.length];
+        }
+        present = membership.placement.owners(key, 0, length, nodes);
+        primary = present;
+        inSync = 0;
+        for (int i = present - 1; i >= 0; i--) {
+            holders[i] = Objects.requireNonNull(membership.byId.get(nodes[i].id()));
+            if (holders[i].isInSync()) {
+                primary = i;
+                inSync++;
+            }
+        }
+        size = present;
+        int coming = membership.next == null ? 0 : membership.next.owners(key, 0, length, nextNodes);
+        for (int i = 0; i < coming; i++) {
+            Holder holder = Objects.requireNonNull(membership.byNextId.get(nextNodes[i].id()));
+            if (indexOf(holder) < 0) {
+                holders[size++] = holder;
+            }
+        }
+        return this;
+    }
+
+    /** Loads a key. */
+    public ReplicaSet load(Membership membership, byte[] key) {
+        return load(membership, key, key.length);
+    }
+
+    /** How many holders there are, with those that a move adds. */
+    public int size() {
+        return size;
+    }
+
+    /** How many the present topology gives the key. They come first. */
+    public int copies() {
+        return present;
+    }
+
+    /** The holder at an index. */
+    public Holder holder(int index) {
+        return holders[index];
+    }
+
+    /** The index of a holder; negative if it does not hold the key. */
+    public int indexOf(Holder holder) {
+        for (int i = 0; i < size; i++) {
+            if (holders[i].server().equals(holder.server())) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** The first holder that is in sync; null during a recovery, if there is none. */
+    public @Nullable Holder primary() {
+        return primary == present ? null : holders[primary];
+    }
+
+    /** How many copies are in sync, with the primary's. */
+    public int inSync() {
+        return inSync;
+    }
+
+    /** Whether the holder at an index gets the key's writes, but may lack the key. */
+    public boolean isRefilled(int index) {
+        return holders[index].takesWrites() && (index >= present || !holders[index].isInSync());
+    }
+
+    /** Where a refill reads the key: at its primary. Without one, at the holder with data that was in sync last. */
+    public Holder source() {
+        if (primary < present) {
+            return holders[primary];
+        }
+        Holder best = holders[0];
+        for (int i = 1; i < present; i++) {
+            best = recency(holders[i]) > recency(best) ? holders[i] : best;
+        }
+        return best;
+    }
+
+    private static long recency(Holder holder) {
+        return holder.member().missing() == Member.Missing.ALL
+                ? -1
+                : holder.member().since();
+    }
+
+    /** Whether the primary must note the key for a holder that is out of sync. */
+    public boolean needsHint() {
+        for (int i = 0; i < present; i++) {
+            if (!holders[i].takesWrites() && holders[i].member().missing() == Member.Missing.HINTED) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a holder is about to replace the primary. */
+    public boolean awaitsPromotion() {
+        for (int i = 0; i < primary; i++) {
+            if (holders[i].member().state() == Member.State.PROMOTING) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A holder that must get the key's writes, and that this router does not reach; null if there is none. */
+    public @Nullable Holder unreachable(Membership membership) {
+        for (int i = 0; i < size; i++) {
+            if (holders[i].takesWrites() && !membership.reaches(holders[i])) {
+                return holders[i];
+            }
+        }
+        return null;
+    }
+
+    /** The first holder that is in sync and reachable; null if there is none. */
+    public @Nullable Holder reader(Membership membership) {
+        for (int i = primary; i < present; i++) {
+            if (holders[i].isInSync() && membership.reaches(holders[i])) {
+                return holders[i];
+            }
+        }
+        return null;
+    }
+
+    /** Whether the primary has been the key's primary in every version from this one on. */
+    public boolean hasPrimarySince(long version) {
+        for (int i = 0; i <= primary && i < present; i++) {
+            if (holders[i].member().since() > version) {
+                return false;
+            }
+        }
+        return primary < present;
+    }
+}

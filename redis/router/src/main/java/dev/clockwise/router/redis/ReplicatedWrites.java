@@ -1,0 +1,173 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.ReplyGate;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.replication.LargeKeys;
+import dev.clockwise.router.replication.Replicator;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the replies of one event loop's commands wait for their replicas, and answers WAIT. Used in that loop. */
+final class ReplicatedWrites {
+
+    final Replicator replicator;
+
+    private final Planner planner;
+    private final boolean waitsForReplicas;
+
+    ReplicatedWrites(FleetLoop loop, Planner planner, Replicator replicator) {
+        this.planner = planner;
+        this.replicator = replicator;
+        this.waitsForReplicas = loop.options().replication().acknowledge() == ReplicationOptions.Acknowledge.ALL;
+    }
+
+    /** The keys of a command that go to their replicas; none under a table without replication. It may refuse the command. */
+    List<byte[]> keys(RoutingTable table, CommandSpec spec, Request request) {
+        if (!planner.isCopied(table, spec)) {
+            return List.of();
+        }
+        replicator.requireRoom();
+        List<byte[]> keys = planner.keysOf(spec, request);
+        if (spec.mayGrow() && !keys.isEmpty()) {
+            LargeKeys large = replicator.largeKeys();
+            for (int i = 1; request.frame().readableBytes() > Memory.STEP && i < request.arguments(); i++) {
+                large.requireValue(
+                        keys.get(spec.treatment() == Treatment.SPLIT ? (i - 1) / spec.step() : 0), request.length(i));
+            }
+            if (spec.kind() != CommandKind.OVERWRITE) {
+                keys.forEach(large::requireRoomToGrow);
+            }
+        }
+        return keys;
+    }
+
+    /** Call it just before a command with these keys is sent to one node, on the shared connection. */
+    void behind(Command command, RoutingTable table, Node node, List<byte[]> keys) {
+        behind(command, table, key -> node, keys);
+    }
+
+    /** The same for a command whose key of each index goes to its own node. */
+    void behind(Command command, RoutingTable table, IntFunction<Node> nodes, List<byte[]> keys) {
+        Membership under = table.membership();
+        if (under != null && !keys.isEmpty()) {
+            Write write =
+                    new Write(command.client, command.pending, keys.size(), command.spec.kind() == CommandKind.READ);
+            for (int i = 0; i < keys.size(); i++) {
+                replicator.copyBehind(command.client.to(nodes.apply(i)), under, keys.get(i), write);
+            }
+        }
+    }
+
+    /**
+     * Call it just before a command is sent on a connection of its own. Run the result when the command may have been
+     * carried out, before the client gets its reply.
+     */
+    Runnable after(
+            RedisClient client,
+            PendingReply pending,
+            RoutingTable table,
+            NodeConnection connection,
+            List<byte[]> keys) {
+        Membership under = table.membership();
+        if (under == null || keys.isEmpty()) {
+            return () -> {};
+        }
+        Replicator.Run run = replicator.enter(connection, under);
+        return () -> {
+            Write write = new Write(client, pending, keys.size(), false);
+            keys.forEach(key -> replicator.copyAfter(run, key, write));
+        };
+    }
+
+    /** WAIT: the number of in-sync replicas that have all of the client's writes. It does not wait for replicas that are out of sync. */
+    void serveWait(Command command, Membership under) {
+        long timeout = number(command.request, 2);
+        long wanted = number(command.request, 1);
+        if (timeout < 0) {
+            throw new RefusedException("ERR timeout is negative");
+        }
+        Receipts receipts = command.client.receipts;
+        int present = Math.max(
+                0, under.section().tolerated() - under.section().notInSync().size());
+        command.session.awaitReplies();
+        CompletableFuture<Integer> answer = wanted <= 0 && receipts.hasOpenWrites()
+                ? CompletableFuture.completedFuture(0)
+                : receipts.settled(present);
+        if (timeout > 0 && !answer.isDone()) {
+            command.session.loop().after(TimeUnit.MILLISECONDS.toNanos(timeout), () -> answer.complete(0));
+        }
+        CompletableFuture<?> unused = answer.thenAccept(replicas -> command.answer(out -> out.integer(replicas)));
+    }
+
+    private static long number(Request request, int argument) {
+        try {
+            return Long.parseLong(request.argument(argument).toString(StandardCharsets.US_ASCII));
+        } catch (NumberFormatException e) {
+            throw new RefusedException("ERR value is not an integer or out of range");
+        }
+    }
+
+    /** One command, until all its keys are copied. */
+    private final class Write implements Replicator.Waiter {
+
+        private final Receipts receipts;
+        private final @Nullable ReplyGate gate;
+        private final boolean read;
+        private int open;
+        private int replicas = Integer.MAX_VALUE;
+        private @Nullable String error;
+
+        Write(RedisClient client, PendingReply pending, int keys, boolean read) {
+            this.receipts = client.receipts;
+            this.read = read;
+            this.open = keys;
+            // A router that falls behind makes the clients wait, whatever they were promised.
+            this.gate = read || waitsForReplicas || !replicator.hasSpareRoom() ? pending.gate() : null;
+            if (!read) {
+                receipts.opened();
+            }
+        }
+
+        @Override
+        public void copied(int inSync) {
+            replicas = Math.min(replicas, inSync);
+            if (--open > 0) {
+                return;
+            }
+            if (!read) {
+                receipts.closed(replicas);
+            }
+            if (gate != null) {
+                gate.open(error);
+            }
+        }
+
+        @Override
+        public void failed(String why) {
+            error = read
+                    ? "TRYAGAIN the replicas did not confirm this read (" + why + "): read again"
+                    : Failure.Kind.UNKNOWN.code()
+                            + " the command may have been done, but the replicas did not confirm it (" + why
+                            + "): read the key before you send it again";
+            copied(0);
+        }
+    }
+}

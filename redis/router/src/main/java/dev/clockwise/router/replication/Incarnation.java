@@ -1,0 +1,118 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.Role;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.resp.Value;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * K1: the name of a server's data. It begins with a mark of the server's run id, and is kept at the server. So a restart
+ * ends it, even with data from disk, and so does a flush.
+ *
+ * @param name as the document has it
+ * @param empty whether the server had no earlier incarnation when it got this one
+ * @param dumpFormat the version of its {@code DUMP} format. Servers can be replicas of each other only if theirs are equal
+ */
+public record Incarnation(String name, boolean empty, int dumpFormat) {
+
+    private static final Pattern RUN_ID = Pattern.compile("\\brun_id:(\\S{1,64})");
+
+    /** A payload of DUMP ends with two bytes of version and eight of checksum. */
+    private static final int DUMP_FOOTER = 10;
+
+    /** The incarnation of a server. It gets a new one if it has none of its present run. The link must not reconnect. */
+    public static CompletableFuture<Incarnation> claim(Link link, RandomGenerator random) {
+        String suffix = HexFormat.of().toHexDigits(random.nextInt());
+        return runId(link)
+                .thenCompose(run -> NodeScript.claim(link, mark(run) + "-" + suffix))
+                .thenCompose(reply -> {
+                    List<Value> names = ((Value.Values) reply).values();
+                    return dumpFormat(link)
+                            .thenApply(format -> new Incarnation(
+                                    names.get(0).toString(),
+                                    names.get(1).toString().isEmpty(),
+                                    format));
+                });
+    }
+
+    /** The {@link #dumpFormat} of a server that has an incarnation. */
+    static CompletableFuture<Integer> dumpFormat(Link link) {
+        return link.ask("DUMP", ReservedKeys.REPLICATION).thenApply(reply -> {
+            if (!(reply instanceof Value.Text payload)) {
+                throw StepException.lost();
+            }
+            byte[] bytes = payload.bytes();
+            return Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER])
+                    | (Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER + 1]) << 8);
+        });
+    }
+
+    /** Enters a version at a server, and fails unless that has the document's incarnation. The link must not reconnect. */
+    public static CompletableFuture<NodeScript.Report> verify(Link link, Membership under, Holder at) {
+        return runId(link)
+                .thenCompose(run -> isOfRun(at, run)
+                        ? NodeScript.enter(link, under, at)
+                        : CompletableFuture.failedFuture(StepException.lost()))
+                .exceptionally(problem -> {
+                    throw StepException.at(at, problem);
+                });
+    }
+
+    /** Refuses a router's new channel if its server has lost the document's incarnation, or takes no writes. */
+    public static void check(Handshake handshake, RoutingTable table) {
+        Membership membership = table.membership();
+        Holder holder = membership == null || handshake.role() != Role.ROUTER
+                ? null
+                : membership.at(handshake.address().toString().toLowerCase(Locale.ROOT));
+        if (membership == null || holder == null) {
+            return;
+        }
+        CompletableFuture<?> unused = NodeScript.enter(Link.over(handshake::send), membership, holder)
+                .whenComplete((report, problem) -> {
+                    StepException failed = problem == null ? null : StepException.of(problem);
+                    if (failed != null && failed.kind() == StepException.Kind.UNANSWERED) {
+                        return; // the connection reports why it was lost
+                    }
+                    if (failed != null && failed.text().startsWith("BUSY ")) {
+                        handshake.busy();
+                    } else if (failed != null && failed.text().startsWith("NOAUTH ")) {
+                        return; // the fence cannot be read either, and that refusal names the remedy
+                    } else if (failed != null && failed.kind() != StepException.Kind.NEWER) {
+                        handshake.refuse(failed.text());
+                    } else if (!isOfRun(holder, handshake.runId())) {
+                        handshake.refuse(StepException.lost().text());
+                    }
+                });
+    }
+
+    private static boolean isOfRun(Holder holder, String runId) {
+        return holder.member().incarnation().startsWith(mark(runId));
+    }
+
+    private static String mark(String runId) {
+        return HexFormat.of().toHexDigits((int) Revision.digest(InternalCommand.bytes(runId)));
+    }
+
+    private static CompletableFuture<String> runId(Link link) {
+        return link.ask("INFO", "server").thenApply(info -> {
+            Matcher line = RUN_ID.matcher(info.toString());
+            if (!line.find()) {
+                throw new StepException(
+                        StepException.Kind.REFUSED, "INFO reports no run_id, so a restart would go unnoticed");
+            }
+            return line.group(1);
+        });
+    }
+}

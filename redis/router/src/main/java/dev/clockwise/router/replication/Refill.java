@@ -1,0 +1,250 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * K12: copies the keys that joining nodes or the new holders of a move may lack. It runs beside the clients' writes, and the
+ * guards at the targets order the two. Any process may run it, and run it again. For one use, in the event loop of its links.
+ */
+public final class Refill {
+
+    /** Other routers see from these reports that the refill is alive. */
+    private static final int PAGES_PER_REPORT = 16;
+
+    private static final byte[] HINTS = InternalCommand.bytes(ReservedKeys.REPLICATION + ":hints");
+
+    /** How fast a refill goes. */
+    public interface Pace {
+
+        /** No pauses. Each source has one page in flight. */
+        Pace FULL = (keys, bytes) -> CompletableFuture.completedFuture(null);
+
+        /** About how many keys one page has. */
+        default int page() {
+            return 100;
+        }
+
+        /** The next page waits for this. */
+        CompletableFuture<?> after(int keys, long bytes);
+    }
+
+    private final Membership under;
+    private final Function<Holder, Link> connector;
+    private final Pace pace;
+    private final Map<String, Link> links = new HashMap<>();
+    private final ReplicaSet set = new ReplicaSet();
+    private final AtomicLong keys = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong scanned = new AtomicLong();
+    private final CompletableFuture<Void> result = new CompletableFuture<>();
+    private long pages;
+    private boolean hinted;
+
+    /** {@code connector} is asked once for each server. Its links must not reconnect. */
+    public Refill(Membership under, Function<Holder, Link> connector, Pace pace) {
+        this.under = under;
+        this.connector = connector;
+        this.pace = pace;
+    }
+
+    /** So many keys were copied so far. Thread-safe. */
+    public long keys() {
+        return keys.get();
+    }
+
+    /** Their size. Thread-safe. */
+    public long bytes() {
+        return bytes.get();
+    }
+
+    /** So many keys were looked at. Thread-safe. */
+    public long scanned() {
+        return scanned.get();
+    }
+
+    /** Whether the hints were enough. */
+    boolean wasHinted() {
+        return hinted;
+    }
+
+    private Link link(Holder holder) {
+        return links.computeIfAbsent(holder.server(), server -> connector.apply(holder));
+    }
+
+    /** Runs it. The first failure ends the result. */
+    public CompletableFuture<Void> run() {
+        List<Holder> live = under.holders().stream().filter(Holder::takesWrites).toList();
+        List<Holder> refilled = live.stream()
+                .filter(holder -> !holder.isInSync() || under.revision().next().isPresent())
+                .toList();
+        List<CompletableFuture<NodeScript.Report>> entries = live.stream()
+                .map(holder -> watched(Incarnation.verify(link(holder), under, holder)))
+                .toList();
+        CompletableFuture<?> unused = watched(Stages.all(entries)
+                .thenCompose(entered -> {
+                    hinted = under.hintsSince() != 0
+                            && entries.stream().allMatch(entry -> entry.join().hintsComplete());
+                    // A target's old keys come first, or the scan would find the new copies there.
+                    return hinted
+                            ? scanAll(live, false)
+                            : scanAll(refilled, true).thenCompose(done -> scanAll(live, false));
+                })
+                .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(done))
+                .thenAccept(result::complete));
+        return result;
+    }
+
+    /** A server may have evicted its hints during the scan. */
+    private CompletableFuture<Void> requireHints(List<Holder> live) {
+        return Stages.all(live.stream()
+                .map(holder -> NodeScript.enter(link(holder), under, holder).thenAccept(report -> {
+                    if (!report.hintsComplete()) {
+                        throw new StepException(StepException.Kind.AGAIN, holder + " has lost its hints");
+                    }
+                }))
+                .toList());
+    }
+
+    private <T> CompletableFuture<T> watched(CompletableFuture<T> step) {
+        return step.whenComplete((done, problem) -> {
+            if (problem != null) {
+                result.completeExceptionally(StepException.cause(problem));
+            }
+        });
+    }
+
+    private CompletableFuture<Void> scanAll(List<Holder> holders, boolean asTarget) {
+        List<CompletableFuture<Void>> scans = new ArrayList<>();
+        for (Holder holder : holders) {
+            CompletableFuture<Void> scan = new CompletableFuture<>();
+            scans.add(scan);
+            page(holder, asTarget, InternalCommand.bytes("0"), scan);
+        }
+        return Stages.all(scans);
+    }
+
+    private void page(Holder at, boolean asTarget, byte[] cursor, CompletableFuture<Void> scan) {
+        if (result.isDone()) {
+            return;
+        }
+        byte[] count = InternalCommand.bytes("COUNT");
+        byte[] size = NodeScript.number(pace.page());
+        CompletableFuture<Value> reply = hinted
+                ? link(at).send(InternalCommand.bytes("SSCAN"), HINTS, cursor, count, size)
+                : link(at).send(InternalCommand.bytes("SCAN"), cursor, count, size);
+        CompletableFuture<?> unused =
+                watched(reply.thenApply(StepException::unlessError).thenCompose(value -> {
+                    List<Value> page = ((Value.Values) value).values();
+                    List<byte[]> due = due(at, asTarget, ((Value.Values) page.get(1)).values());
+                    byte[] next = ((Value.Text) page.get(0)).bytes();
+                    return report().thenCompose(reported -> copy(due, true))
+                            .thenCompose(copiedBytes -> pace.after(due.size(), copiedBytes))
+                            .thenRun(() -> {
+                                if (Arrays.equals(next, new byte[] {'0'})) {
+                                    scan.complete(null);
+                                } else {
+                                    page(at, asTarget, next, scan);
+                                }
+                            });
+                }));
+    }
+
+    /** The keys of a page for which this server is a target, or else the source for some target. */
+    private List<byte[]> due(Holder at, boolean asTarget, List<Value> found) {
+        scanned.addAndGet(found.size());
+        List<byte[]> due = new ArrayList<>();
+        for (Value each : new LinkedHashSet<>(found)) {
+            byte[] key = ((Value.Text) each).bytes();
+            int index = set.load(under, key).indexOf(at);
+            boolean isSource = set.source().server().equals(at.server());
+            boolean wanted = asTarget
+                    ? index >= 0 && !isSource && set.isRefilled(index)
+                    : isSource && IntStream.range(0, set.size()).anyMatch(i -> i != index && set.isRefilled(i));
+            if (wanted && !ReservedKeys.has(key)) {
+                due.add(key);
+            }
+        }
+        return due;
+    }
+
+    private CompletableFuture<Void> report() {
+        return pages++ % PAGES_PER_REPORT != 0
+                ? CompletableFuture.completedFuture(null)
+                : Stages.all(under.holders().stream()
+                        .filter(holder -> holder.member().isJoining())
+                        .map(holder -> NodeScript.reportRefill(link(holder), under, holder, keys()))
+                        .toList());
+    }
+
+    /** Copies distinct keys from their primaries to all their replicas, so that these agree. Call it instead of {@link #run}. */
+    public CompletableFuture<Long> repair(List<byte[]> some) {
+        return copy(some, false);
+    }
+
+    /** The result is the size of the keys. */
+    private CompletableFuture<Long> copy(List<byte[]> some, boolean refilledOnly) {
+        Map<Holder, List<Key>> bySource = new LinkedHashMap<>();
+        for (byte[] key : some) {
+            bySource.computeIfAbsent(set.load(under, key).source(), none -> new ArrayList<>())
+                    .add(new Key(key));
+        }
+        bySource.forEach(
+                (source, items) -> new Transfer(under, source, this::link, set, refilledOnly).run(link(source), items));
+        List<Key> all = bySource.values().stream().flatMap(List::stream).toList();
+        return Stages.all(all.stream().map(each -> each.size).toList()).thenCompose(done -> {
+            long size = all.stream()
+                    .mapToLong(each -> Math.max(0, each.size.join()))
+                    .sum();
+            List<byte[]> again = all.stream()
+                    .filter(each -> each.size.join() < 0)
+                    .map(each -> each.key)
+                    .toList();
+            keys.addAndGet(all.size() - (long) again.size());
+            bytes.addAndGet(size);
+            return again.isEmpty()
+                    ? CompletableFuture.completedFuture(size)
+                    : copy(again, refilledOnly).thenApply(more -> size + more);
+        });
+    }
+
+    private static final class Key extends Transfer.Item {
+
+        /** Negative if the key must be taken again. */
+        final CompletableFuture<Integer> size = new CompletableFuture<>();
+
+        Key(byte[] key) {
+            super(key);
+        }
+
+        @Override
+        void copied(int inSyncReplicas, int copiedBytes) {
+            size.complete(copiedBytes);
+        }
+
+        @Override
+        void failed(Throwable cause) {
+            if (StepException.of(cause).kind() == StepException.Kind.AGAIN) {
+                size.complete(-1);
+            } else {
+                size.completeExceptionally(cause);
+            }
+        }
+    }
+}

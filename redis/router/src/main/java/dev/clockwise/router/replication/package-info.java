@@ -1,0 +1,9 @@
+/**
+ * Replication along the ring. A key's primary runs each command, and the router copies the result to the replicas. Routers
+ * publish failed nodes as out of sync, and refill them when they return. Comments name the rules K1 to K15 of
+ * {@code docs/architecture.md}.
+ */
+@NullMarked
+package dev.clockwise.router.replication;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package dev.clockwise.router.route;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.RoutingTable;
+
+/**
+ * The key policy of a replicated topology. A write goes to the key's primary, if all its replicas can be reached and enough
+ * are in sync. A read goes to the first in-sync holder that can be reached. Commands wait briefly for a failover. Thread-safe.
+ */
+public final class ReplicaPolicy implements KeyPolicy {
+
+    private static final Route HELD = new Route.Held();
+    private static final ThreadLocal<ReplicaSet> SETS = ThreadLocal.withInitial(ReplicaSet::new);
+
+    private final ReplicationOptions options;
+    private final KeyPolicy others;
+
+    /** {@code others} answers under a topology that is not replicated. */
+    public ReplicaPolicy(ReplicationOptions options, KeyPolicy others) {
+        this.options = options;
+        this.others = others;
+    }
+
+    /** The primary of a key or a channel. All routers agree on it, because it follows from the document alone. */
+    static Node primary(Membership membership, byte[] name) {
+        return SETS.get().load(membership, name).source().node();
+    }
+
+    @Override
+    public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+        Membership membership = table.membership();
+        if (membership == null) {
+            return others.ownerServes(table, owner, key, length);
+        }
+        if (membership.isCalm()) {
+            return true;
+        }
+        ReplicaSet set = SETS.get().load(membership, key, length);
+        return set.inSync() == set.copies() && set.unreachable(membership) == null && !membership.isBehind();
+    }
+
+    @Override
+    public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
+        Membership membership = table.membership();
+        if (membership == null) {
+            return others.route(table, owner, key, use);
+        }
+        if (membership.isBehind()) {
+            return heldOrRefused(
+                    membership,
+                    "TRYAGAIN the nodes have seen a topology newer than version " + membership.version()
+                            + ", and this router cannot read it: nothing was done; check its connection to the store");
+        }
+        ReplicaSet set = SETS.get().load(membership, key);
+        Holder primary = set.primary();
+        if (primary == null) {
+            return new Route.Refused(
+                    "TRYAGAIN no copy of this key is in sync: nothing was done; wait until clockwise recover has ended");
+        }
+        if (use != Use.READ) {
+            return write(membership, set, primary);
+        }
+        Holder reader = set.reader(membership);
+        return reader != null
+                ? new Route.To(reader.node(), null)
+                : heldOrRefused(
+                        membership,
+                        down(membership, primary)
+                                + ", and no other in-sync copy of this key answers: nothing was sent; if its data is lost, run clockwise recover");
+    }
+
+    private Route write(Membership membership, ReplicaSet set, Holder primary) {
+        Holder unreachable = set.unreachable(membership);
+        if (unreachable != null) {
+            return heldOrRefused(
+                    membership,
+                    down(membership, unreachable)
+                            + ", and it holds this key and has not been failed over: nothing was sent; see the router's log");
+        }
+        if (set.awaitsPromotion() && membership.isPatient()) {
+            return HELD;
+        }
+        int quorum = options.quorum(set.copies());
+        return set.inSync() >= quorum
+                ? new Route.To(primary.node(), null)
+                : new Route.Refused(
+                        "NOREPLICAS " + set.inSync() + " of this key's " + set.copies() + " copies are in sync, and "
+                                + quorum + " must be: nothing was sent; bring the nodes back, or lower min-in-sync");
+    }
+
+    private static String down(Membership membership, Holder holder) {
+        return "NODEDOWN " + holder + " is down (" + membership.cause(holder) + ")";
+    }
+
+    private static Route heldOrRefused(Membership membership, String error) {
+        return membership.isPatient() ? HELD : new Route.Refused(error);
+    }
+}

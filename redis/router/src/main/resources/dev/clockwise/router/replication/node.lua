@@ -1,0 +1,99 @@
+-- clockwise:replication
+-- ARGV: the step, the incarnation, the version in 19 digits, the version since which hints count, and the step's own.
+local state = 'clockwise:replication'
+local hints, guards, floors = state .. ':hints', state .. ':guards', state .. ':floors'
+local step, version = ARGV[1], ARGV[3]
+local found = redis.call('HMGET', state, 'incarnation', 'version')
+-- PERSIST is a write, so a full server lets the script go on.
+redis.call('PERSIST', state)
+
+-- An incarnation begins with a mark of the server's run. One of this run is kept.
+if step == 'claim' then
+  if not found[1] or found[1]:sub(1, 8) ~= ARGV[2]:sub(1, 8) then
+    redis.call('UNLINK', state, hints, guards, floors)
+    redis.call('HSET', state, 'incarnation', ARGV[2], 'version', '0', 'previous', found[1] or '')
+  end
+  return redis.call('HMGET', state, 'incarnation', 'previous')
+end
+
+if found[1] ~= ARGV[2] then return {err = 'LOST incarnation'} end
+if found[2] > version then return {err = 'NEWER ' .. found[2]} end
+if found[2] ~= version then
+  redis.call('UNLINK', guards, floors)
+  if redis.call('HGET', state, 'since') ~= ARGV[4] then
+    redis.call('UNLINK', hints)
+    redis.call('HSET', state, 'since', ARGV[4], 'hints', 0)
+  end
+  redis.call('HSET', state, 'version', version, 'refilled', 0, 'reports', 0)
+end
+
+-- ARGV[5] keys need a hint, and they come first. A string without expiry is returned as it is.
+if step == 'take' then
+  local hinted = tonumber(ARGV[5])
+  if hinted > 0 then
+    -- The count shows a set that is full or was evicted.
+    local full = redis.call('SCARD', hints) >= 1000000
+    redis.call('HINCRBY', state, 'hints', full and 1 or redis.call('SADD', hints, unpack(ARGV, 6, 5 + hinted)))
+  end
+  local call, values, bytes = redis.call, redis.call('MGET', unpack(ARGV, 6)), 0
+  for i = 1, #values do
+    local key, value = ARGV[i + 5], values[i]
+    local left = call('PTTL', key)
+    if not value then
+      value = left ~= -2 and call('DUMP', key) or ''
+      values[i] = {'dump', left, value}
+    elseif left ~= -1 then
+      values[i] = {'string', left, value}
+    end
+    bytes = bytes + #value
+    if bytes > 1048576 then values[i + 1] = nil break end
+  end
+  return {redis.call('HINCRBY', state, 'number', 1), values}
+end
+
+-- ARGV[5] is the primary and ARGV[6] its number. Then come ARGV[7] pairs of key and string, and the rest in fours.
+if step == 'put' then
+  local number, last, marks, m = ARGV[6], 7 + 2 * ARGV[7], {}, 0
+  local n, high, floor = tonumber(number), 'high ' .. ARGV[5], 'floor ' .. ARGV[5]
+  local known = redis.call('HMGET', floors, high, floor)
+  if n <= tonumber(known[2] or 0) then return {err = 'AGAIN floor'} end
+  local newest = n > tonumber(known[1] or 0)
+  if newest and last > 7 then redis.call('MSET', unpack(ARGV, 8, last)) end
+  for i = 8, last, 2 do
+    local key = ARGV[i]
+    if newest or n > tonumber(redis.call('HGET', guards, key) or 0) then
+      if not newest then redis.call('SET', key, ARGV[i + 1]) end
+      marks[m + 1], marks[m + 2], m = key, number, m + 2
+    end
+  end
+  for i = last + 1, #ARGV, 4 do
+    local key, kind, left, value = unpack(ARGV, i, i + 3)
+    if newest or n > tonumber(redis.call('HGET', guards, key) or 0) then
+      -- RESTORE reads 0 as no expiry.
+      if left == '0' or left == '-2' then redis.call('UNLINK', key)
+      elseif kind == 'string' then redis.call('SET', key, value, 'PX', left)
+      else redis.call('RESTORE', key, left == '-1' and '0' or left, value, 'REPLACE') end
+      marks[m + 1], marks[m + 2], m = key, number, m + 2
+    end
+  end
+  -- Guards come last: a script that fails is not undone, and a guard without its value would lose a write.
+  if m > 0 then redis.call('HSET', guards, unpack(marks)) end
+  if newest then redis.call('HSET', floors, high, number) end
+  if redis.call('HLEN', guards) > 4096 then
+    local all = redis.call('HGETALL', floors)
+    for i = 1, #all, 2 do
+      if all[i]:sub(1, 5) == 'high ' then redis.call('HSET', floors, 'floor ' .. all[i]:sub(6), all[i + 1]) end
+    end
+    redis.call('UNLINK', guards)
+  end
+  return 1
+end
+
+-- A refill has copied ARGV[5] keys so far.
+if step == 'report' then
+  redis.call('HSET', state, 'refilled', ARGV[5])
+  redis.call('HINCRBY', state, 'reports', 1)
+end
+
+local counts = redis.call('HMGET', state, 'hints', 'refilled', 'reports')
+return {redis.call('SCARD', hints), tonumber(counts[1]), tonumber(counts[2]), tonumber(counts[3])}
