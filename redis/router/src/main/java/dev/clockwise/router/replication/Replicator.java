@@ -70,7 +70,7 @@ public final class Replicator implements TableWatcher {
     private final Map<NodeConnection, Batch> batches = new LinkedHashMap<>();
 
     /** For each node, its holder, and whether it has answered the entry of the present version. */
-    private final Map<Node, Holder> holders = new IdentityHashMap<>();
+    private final IdentityHashMap<Node, Holder> holders = new IdentityHashMap<>();
 
     private final Set<String> entered = new HashSet<>();
     private long version = -1;
