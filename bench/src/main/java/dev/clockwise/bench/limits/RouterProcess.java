@@ -8,13 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** {@code clockwise up} in a process of its own, in front of servers at some ports. Not thread-safe. */
-final class RouterProcess implements AutoCloseable {
+public final class RouterProcess implements AutoCloseable {
 
     private static final String SERVING = "serving Redis clients on 127.0.0.1:";
 
@@ -27,9 +28,10 @@ final class RouterProcess implements AutoCloseable {
      *
      * @param launcher the script {@code clockwise}
      * @param folder where its topology is written
+     * @param options further options of {@code up}
      * @throws IOException if it ends before it serves
      */
-    RouterProcess(Path launcher, Path folder, List<Integer> ports) throws IOException {
+    public RouterProcess(Path launcher, Path folder, List<Integer> ports, String... options) throws IOException {
         StringBuilder document = new StringBuilder("clockwise: 1\nepoch: 1\nplacement: { type: ring }\nnodes:\n");
         for (int at : ports) {
             document.append("  - { id: node-")
@@ -39,7 +41,10 @@ final class RouterProcess implements AutoCloseable {
                     .append("\" }\n");
         }
         Path topology = Files.writeString(folder.resolve("topology.yaml"), document);
-        process = new ProcessBuilder(launcher.toString(), "up", "-t", topology.toString(), "--port", "0")
+        List<String> command =
+                new ArrayList<>(List.of(launcher.toString(), "up", "-t", topology.toString(), "--port", "0"));
+        command.addAll(List.of(options));
+        process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         out = process.inputReader(StandardCharsets.UTF_8);
@@ -53,11 +58,13 @@ final class RouterProcess implements AutoCloseable {
         port = Integer.parseInt(line.substring(SERVING.length()).replaceFirst("[^0-9].*", ""));
     }
 
-    int port() {
+    /** Where it serves clients. */
+    public int port() {
         return port;
     }
 
-    TestClient connect() throws IOException {
+    /** A new client. */
+    public TestClient connect() throws IOException {
         return new TestClient(port);
     }
 
@@ -66,7 +73,7 @@ final class RouterProcess implements AutoCloseable {
     }
 
     /** The processor's time that it took so far. */
-    Duration processorTime() {
+    public Duration processorTime() {
         return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 

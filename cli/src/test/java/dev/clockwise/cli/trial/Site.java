@@ -133,6 +133,11 @@ final class Site implements AutoCloseable {
         return start("move", Program.with(Program.with(clockwise(), "move", "-t", source, "--yes", "--json"), options));
     }
 
+    /** Starts any verb. */
+    Program startClockwise(String... arguments) throws IOException {
+        return start(arguments[0], Program.with(clockwise(), arguments));
+    }
+
     /** The benchmark names the launcher, so that it measures what users run. */
     private static List<String> clockwise() {
         String launcher = System.getProperty("clockwise.launcher");

@@ -18,12 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each kind of command under replication, while all nodes are in sync. */
+@Tag("every-redis")
 class ReplicatedCommandsTest {
 
     private static ReplicatedFleet fleet;
@@ -158,11 +160,11 @@ class ReplicatedCommandsTest {
         try (TestClient client = fleet.router.talk()) {
             assertThat(client.ask("SET huge " + part + part))
                     .startsWith(
-                            "-TOOLARGE a value for key huge has 120000 bytes, and a replicated key may have 100000");
+                            "-KEYTOOLARGE a value for key huge has 120000 bytes, and a replicated key may have 100000");
             client.ask("APPEND growing " + part);
             assertThat(client.ask("APPEND growing " + part)).isEqualTo(":120000\r\n");
             assertThat(atHolders("growing", "STRLEN growing")).isEqualTo(":120000\r\n");
-            assertThat(client.ask("APPEND growing x")).startsWith("-TOOLARGE key growing has 120000 bytes");
+            assertThat(client.ask("APPEND growing x")).startsWith("-KEYTOOLARGE key growing has 120000 bytes");
             assertThat(client.ask("SET growing small")).isEqualTo("+OK\r\n");
             assertThat(client.ask("APPEND growing x")).isEqualTo(":6\r\n");
         }

@@ -253,6 +253,7 @@ public final class Fleet implements AutoCloseable {
      *
      * @hidden internal
      */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
     public void behind(long version) {
         state.behind(version);
     }

@@ -133,11 +133,12 @@ public final class RoutingTable {
      *
      * @hidden internal
      */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
     public @Nullable Membership membership() {
         return membership;
     }
 
-    /** The nodes that serve keys: the active ones, but for those whose replicas serve in their place. */
+    /** The nodes that serve keys: the active ones, without those whose replicas serve in their place. */
     public List<Node> serving() {
         return serving;
     }

@@ -75,7 +75,7 @@ public final class LargeKeys {
 
     private RefusedException refusal(String what, byte[] key, int bytes) {
         meter.tooLarge.increment();
-        return new RefusedException("TOOLARGE " + what + " " + Wording.key(key, 0, key.length) + " has " + bytes
+        return new RefusedException("KEYTOOLARGE " + what + " " + Wording.key(key, 0, key.length) + " has " + bytes
                 + " bytes, and a replicated key may have " + limit
                 + ": nothing was sent; shrink or split it, or raise replication.largest-key");
     }

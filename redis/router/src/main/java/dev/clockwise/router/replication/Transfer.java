@@ -61,8 +61,6 @@ final class Transfer {
         final List<byte[]> others = new ArrayList<>();
     }
 
-    private static final StepException LEFT_OUT = new StepException(StepException.Kind.AGAIN, "the take was full");
-
     private final Membership under;
     private final Holder source;
     private final Function<Holder, Link> links;
@@ -128,7 +126,7 @@ final class Transfer {
             if (i < values.size()) {
                 items.get(i).answered(null);
             } else {
-                items.get(i).failed(LEFT_OUT);
+                items.get(i).failed(new StepException(StepException.Kind.AGAIN, "the take was full"));
             }
         }
     }

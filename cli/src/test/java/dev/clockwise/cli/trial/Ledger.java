@@ -1,0 +1,214 @@
+package dev.clockwise.cli.trial;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * Clients that write counters, hashes, lists and transactions through several routers, and keep what was acknowledged. All
+ * clients share the keys. Thread-safe.
+ */
+final class Ledger implements AutoCloseable {
+
+    private static final int KEYS = 40;
+
+    /** What the clients know of one number that they increment. */
+    private static final class Counter {
+
+        final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
+        final AtomicInteger unknown = new AtomicInteger();
+    }
+
+    /** By the command that reads the number. */
+    private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+
+    /** For each list, whether each token was acknowledged. A token whose push was refused is not here. */
+    private final Map<String, Map<String, Boolean>> tokens = new ConcurrentHashMap<>();
+
+    private final Set<String> gone = ConcurrentHashMap.newKeySet();
+    private final Set<String> expiring = ConcurrentHashMap.newKeySet();
+    private final Queue<String> wrongs = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, AtomicLong> goodRounds = new ConcurrentHashMap<>();
+    private final AtomicLong ids = new AtomicLong();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean over;
+
+    Ledger(List<Integer> ports) {
+        ports.forEach(port -> goodRounds.put(port, new AtomicLong()));
+    }
+
+    /** Starts two clients at each router. They run until {@link #close}, and can then be started again. */
+    void start() {
+        over = false;
+        for (int port : goodRounds.keySet()) {
+            for (int i = 0; i < 2; i++) {
+                Thread thread = new Thread(new Client(port, new Random(31L * threads.size()))::run, "ledger");
+                threads.add(thread);
+                thread.start();
+            }
+        }
+    }
+
+    /** Waits until each of these routers has acknowledged all writes of some more rounds. */
+    void awaitWrites(List<Integer> ports) {
+        for (int port : ports) {
+            AtomicLong rounds = requireNonNull(goodRounds.get(port));
+            long goal = rounds.get() + 30;
+            Program.until("writes through port " + port, () -> rounds.get() >= goal);
+        }
+    }
+
+    private final class Client {
+
+        private final int port;
+        private final Random random;
+        private boolean good;
+
+        Client(int port, Random random) {
+            this.port = port;
+            this.random = random;
+        }
+
+        void run() {
+            while (!over) {
+                try (TestClient talk = Replies.connect(port)) {
+                    while (!over) {
+                        good = true;
+                        round(talk);
+                        requireNonNull(goodRounds.get(port)).addAndGet(good ? 1 : 0);
+                        LockSupport.parkNanos(10_000_000);
+                    }
+                } catch (IOException routerIsGone) {
+                    LockSupport.parkNanos(100_000_000);
+                } catch (RuntimeException e) {
+                    wrongs.add(e.toString());
+                }
+            }
+        }
+
+        private void round(TestClient talk) throws IOException {
+            int n = random.nextInt(KEYS);
+            long id = ids.incrementAndGet();
+            count(talk, List.of("INCR counter" + n), "GET counter" + n);
+            count(talk, List.of("HINCRBY hash" + n + " f" + id % 3 + " 1"), "HGET hash" + n + " f" + id % 3);
+            count(
+                    talk,
+                    List.of("MULTI", "INCR {t" + n + "}a", "HINCRBY {t" + n + "}b f 1", "EXEC"),
+                    "GET {t" + n + "}a",
+                    "HGET {t" + n + "}b f");
+
+            Map<String, Boolean> pushed = tokens.computeIfAbsent("list" + n, none -> new ConcurrentHashMap<>());
+            pushed.put("t" + id, false);
+            String reply = ask(talk, List.of("RPUSH list" + n + " t" + id));
+            pushed.compute("t" + id, (token, before) -> isRefusal(reply) ? null : isAcknowledged(reply));
+
+            if (isAcknowledged(ask(talk, List.of("SET deleted" + id + " v")))
+                    && isAcknowledged(ask(talk, List.of("DEL deleted" + id)))) {
+                gone.add("deleted" + id);
+            }
+            if (id % 4 == 0 && isAcknowledged(ask(talk, List.of("SET brief" + id + " v PX 200")))) {
+                gone.add("brief" + id);
+            } else if (id % 4 == 1 && isAcknowledged(ask(talk, List.of("SET lasting" + id + " v EX 3600")))) {
+                expiring.add("lasting" + id);
+            }
+        }
+
+        /** Each read names one number that the lines increment. */
+        private void count(TestClient talk, List<String> lines, String... reads) throws IOException {
+            List<Counter> some = Stream.of(reads)
+                    .map(read -> counters.computeIfAbsent(read, none -> new Counter()))
+                    .toList();
+            some.forEach(counter -> counter.unknown.incrementAndGet());
+            String reply = ask(talk, lines);
+            for (int i = 0; i < some.size() && (isRefusal(reply) || isAcknowledged(reply)); i++) {
+                some.get(i).unknown.decrementAndGet();
+                if (isAcknowledged(reply)
+                        && !some.get(i)
+                                .acknowledged
+                                .add(Long.parseLong(Replies.flat(reply).get(i)))) {
+                    wrongs.add(lines + " gave a number for the second time: " + reply);
+                }
+            }
+        }
+
+        /** The reply to the last line. */
+        private String ask(TestClient talk, List<String> lines) throws IOException {
+            Replies.request(talk, lines);
+            String reply = "";
+            for (int i = 0; i < lines.size(); i++) {
+                reply = Replies.next(talk);
+            }
+            if (!isAcknowledged(reply) && !isRefusal(reply) && !reply.startsWith("-OUTCOMEUNKNOWN ")) {
+                wrongs.add(lines + " gave " + reply);
+            }
+            good &= isAcknowledged(reply);
+            return reply;
+        }
+    }
+
+    private static boolean isAcknowledged(String reply) {
+        return !reply.startsWith("-");
+    }
+
+    /** Whether the reply says that nothing was done. */
+    private static boolean isRefusal(String reply) {
+        return reply.matches("(?s)-(NODEDOWN|NOREPLICAS|TRYAGAIN|EXECABORT) .*");
+    }
+
+    /** Ends the clients, and waits for their last replies. */
+    @Override
+    public void close() {
+        over = true;
+        Program.until("the end of the clients", () -> threads.stream().noneMatch(Thread::isAlive));
+    }
+
+    /** No acknowledged write is lost or doubled at this router. Call it after {@link #close}. */
+    void verify(int port) throws IOException {
+        assertThat(wrongs).isEmpty();
+        try (TestClient talk = Replies.connect(port)) {
+            for (Map.Entry<String, Counter> entry : counters.entrySet()) {
+                Set<Long> acknowledged = entry.getValue().acknowledged;
+                long value = Replies.flat(talk.ask(entry.getKey())).stream()
+                        .mapToLong(Long::parseLong)
+                        .sum();
+                assertThat(value)
+                        .as(entry.getKey())
+                        .isGreaterThanOrEqualTo(acknowledged.stream().reduce(0L, Math::max))
+                        .isBetween(
+                                (long) acknowledged.size(),
+                                (long) acknowledged.size()
+                                        + entry.getValue().unknown.get());
+            }
+            for (Map.Entry<String, Map<String, Boolean>> list : tokens.entrySet()) {
+                Map<String, Boolean> pushed = list.getValue();
+                List<String> found = Replies.flat(talk.ask("LRANGE " + list.getKey() + " 0 -1"));
+                assertThat(found).as(list.getKey()).doesNotHaveDuplicates().isSubsetOf(pushed.keySet());
+                assertThat(pushed.keySet().stream().filter(pushed::get))
+                        .as(list.getKey())
+                        .isSubsetOf(found);
+            }
+            assertThat(gone).isNotEmpty();
+            Program.until(
+                    "the expiry of the brief keys",
+                    () -> talk.ask("KEYS brief*").equals("*0\r\n"));
+            assertThat(talk.ask("EXISTS " + String.join(" ", gone))).isEqualTo(":0\r\n");
+            for (String key : expiring) {
+                assertThat(talk.ask("TTL " + key)).as(key).matches(":[1-9][0-9]*\r\n");
+            }
+        }
+    }
+}
