@@ -1,5 +1,7 @@
 package dev.clockwise.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Terminal;
 import java.io.ByteArrayInputStream;
@@ -37,6 +39,13 @@ record CommandRun(int code, byte[] out, String err) {
     /** Runs with nothing on standard input. */
     static CommandRun of(String... arguments) {
         return withInput(new byte[0], arguments);
+    }
+
+    /** Runs a line of words, which must end with this exit code. */
+    static CommandRun expecting(int code, String line) {
+        CommandRun run = of(line.split(" ", -1));
+        assertThat(run.code()).as(run.text() + run.err()).isEqualTo(code);
+        return run;
     }
 
     /** Runs with these bytes on standard input. */

@@ -9,7 +9,7 @@ import java.util.function.Function;
  * <p>Shares are of the keys: a node whose created share is 1/4 receives a copy of a quarter of all keys; a sum over
  * nodes may exceed 1. Immutable and thread-safe.
  *
- * @param copies how many copies a key has
+ * @param copies how many copies a key has after the change
  * @param nodes every node that holds copies before or after, in the order of ids
  * @param arcs the arcs whose list changes, in the order of positions; one that wraps the end of the space is given in
  *     two

@@ -299,15 +299,21 @@ public final class Movement {
      * @throws IllegalArgumentException if the key hashes differ, a side has no arcs, or copies is not positive
      */
     public CopyMovement copies(int copies) {
-        if (copies < 1) {
-            throw new IllegalArgumentException("copies must be 1 or more (was " + copies + ")");
+        return copies(copies, copies);
+    }
+
+    /** Like {@link #copies(int)}, for a change that also sets another number of copies. */
+    public CopyMovement copies(int copiesBefore, int copiesAfter) {
+        int fewest = Math.min(copiesBefore, copiesAfter);
+        if (fewest < 1) {
+            throw new IllegalArgumentException("copies must be 1 or more (was " + fewest + ")");
         }
         requireOneHash(before, after);
         if (!haveArcs(before, after)) {
             throw new IllegalArgumentException("the movement of copies needs arcs on both sides (was "
                     + types(before, after) + "): name two rings or tables of slots");
         }
-        return CopySweep.of(before, after, copies);
+        return CopySweep.of(before, copiesBefore, after, copiesAfter);
     }
 
     private static Share sum(List<Flow> flows) {

@@ -8,6 +8,7 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Adoption;
@@ -74,6 +75,11 @@ public final class AdoptCommand implements Callable<Integer> {
                 adopted.epoch(),
                 prove(named.topology(), adopted));
         Revision next = named.revision().then(adopted).withTopology(adopted);
+        if (!next.replicationFits()) {
+            throw new Fault(
+                    named.name() + " is replicated, so only a move may change its placement: adopt a copy without the"
+                            + " replication section, and give the result to clockwise move; nothing was written");
+        }
         if (out == null) {
             terminal.out().print(TopologyDocument.write(next, DocumentFormat.YAML));
             terminal.report(AdoptText.proof(report));

@@ -3,6 +3,7 @@ package dev.clockwise.cli.move;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.Numbers;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.ChangeOptions;
@@ -50,6 +51,13 @@ final class GoalOptions {
             description = "How the nodes are placed afterwards, as in plan.")
     private @Nullable String placement;
 
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description =
+                    "Store each key on N nodes afterwards. This begins or changes replication, and 1 ends it. See docs/replication.md.")
+    private @Nullable String replicas;
+
     @Option(names = "--reverse", description = "Bring the keys of the last move back, with all that was written since.")
     private boolean reverse;
 
@@ -62,6 +70,14 @@ final class GoalOptions {
         return cancel;
     }
 
+    boolean setsReplicas() {
+        return replicas != null;
+    }
+
+    boolean namesDocuments() {
+        return !documents.isEmpty();
+    }
+
     boolean namesOrigin() {
         return store != null || !documents.isEmpty();
     }
@@ -71,9 +87,14 @@ final class GoalOptions {
         long goals = Stream.of(!documents.isEmpty(), !edit.isEmpty() || placement != null, reverse, cancel)
                 .filter(given -> given)
                 .count();
-        if (goals != 1 || (!documents.isEmpty() && (documents.size() != 2 || store != null))) {
+        if (replicas != null && cancel) {
+            throw refused("--cancel ends a move, and --replicas begins one: give one of them");
+        }
+        if (goals > 1
+                || (goals == 0 && replicas == null)
+                || (!documents.isEmpty() && (documents.size() != 2 || store != null))) {
             throw refused(
-                    "name either BEFORE and AFTER, or -t with one of these: a change (--add, --remove, --weight, --replace, --placement), --reverse, --cancel");
+                    "name either BEFORE and AFTER, or -t with one of these: a change (--add, --remove, --weight, --replace, --placement, --replicas), --reverse, --cancel");
         }
         if (!documents.isEmpty()) {
             return documents.get(0);
@@ -95,6 +116,23 @@ final class GoalOptions {
 
     /** The topology that is wanted. Its nodes may have the address {@code embedded}. */
     NamedTopology after(TopologyName origin, NamedTopology before, TopologySource source, Terminal terminal) {
+        NamedTopology wanted = named(origin, before, source, terminal);
+        Topology topology = wanted.topology();
+        if (replicas != null) {
+            int copies = Numbers.whole("--replicas", replicas, 1, Topology.MAX_REPLICAS, "2");
+            return new NamedTopology(wanted.name(), wanted.revision().withTopology(topology.withReplicas(copies)));
+        }
+        int stored = before.revision().storedReplicas();
+        // A document that leaves the field out must not end replication.
+        if (!documents.isEmpty() && stored > 1 && topology.replicas() != stored) {
+            throw refused(wanted.name() + " has replicas: " + topology.replicas() + ", and each key is stored on "
+                    + stored + " nodes: add --replicas " + stored + " to keep that, or --replicas "
+                    + topology.replicas() + " to change it");
+        }
+        return wanted;
+    }
+
+    private NamedTopology named(TopologyName origin, NamedTopology before, TopologySource source, Terminal terminal) {
         if (reverse) {
             return beforeLastMove(before.revision(), source);
         }
@@ -123,8 +161,7 @@ final class GoalOptions {
         Optional<LastMove> found = LastMove.in(source);
         // Whoever wants to end a move that is under way must not undo the one before it by mistake.
         if (present.next().isPresent()
-                && found.filter(last -> same(last.before(), present.next().get()))
-                        .isEmpty()) {
+                && found.filter(last -> same(last.back(), present.next().get())).isEmpty()) {
             throw refused("a move is under way (version " + present.version() + " is "
                     + present.state().word() + "), and its keys are still at their old owners: end it with --cancel");
         }
@@ -134,7 +171,7 @@ final class GoalOptions {
             throw refused(
                     "the topology has changed since the last move, and --reverse would undo that too: see clockwise topology history, and name the change that you want");
         }
-        return new NamedTopology("as before the last move", present.then(last.before()));
+        return new NamedTopology("as before the last move", present.then(last.back()));
     }
 
     /** A document may undo a change that its author has not seen. The versions of a cancelled move are no change. */

@@ -4,6 +4,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeTrustOption;
 import dev.clockwise.cli.options.Numbers;
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.Addresses;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  clockwise move -t topology.yaml --add cache-5 --address cache-5=redis://10.0.0.5:6379",
             "  clockwise move -t zk://zk-1/cache --replace cache-2=redis://10.0.0.9:6379 --throttle 20MB/s",
+            "  clockwise move -t topology.yaml --replicas 2",
             "  clockwise move topology.yaml next.yaml --yes",
             "  clockwise move -t topology.yaml --reverse",
             "",
@@ -74,6 +76,9 @@ public final class MoveCommand implements Callable<Integer> {
 
     /** The big keys that the pre-flight has named. */
     private List<BigKey> named = List.of();
+
+    /** Whether keys have replicas before the move or after it. */
+    private boolean replicated;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -133,12 +138,15 @@ public final class MoveCommand implements Callable<Integer> {
         try (TopologySource source =
                         Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
                 ServerOrder embedded = new ServerOrder()) {
+            replicated = source.current().replication().isPresent();
             if (goal.cancels()) {
                 return run(origin, source, options, force ? Mover::cancelByForce : Mover::cancel);
             }
             Revision present = source.current();
             requireVersionsLeft(present);
-            Optional<LastMove> unfinished = Rerun.unfinished(source, options);
+            requireFit(present);
+            Optional<LastMove> unfinished =
+                    goal.namesDocuments() ? Optional.empty() : Rerun.unfinished(source, options);
             if (unfinished.isPresent()) {
                 return finish(origin, source, options, unfinished.get());
             }
@@ -147,15 +155,15 @@ public final class MoveCommand implements Callable<Integer> {
             TopologyOptions.requireActive(wanted.topology());
             Addresses.requireFitFor(origin, wanted.topology());
             Topology after = embedded.fill(origin, wanted.topology());
-            if (GoalOptions.same(present.topology(), after)) {
+            boolean begins = goal.setsReplicas() && present.storedReplicas() == 1 && after.replicas() > 1;
+            replicated = begins || present.storedReplicas() > 1;
+            if (GoalOptions.same(present.topology(), after) && !begins) {
                 // Only the removal after the last move may be left. Somebody else's move must not end by this.
                 Publisher.requirePlain(present, force);
             } else {
                 showPlan(before, new NamedTopology(wanted.name(), present.then(after)));
                 Preflight preflight = Phase.of(
-                                terminal,
-                                "checking the servers",
-                                () -> Preflight.of(source, present, after, allKeys, trust::addTo))
+                                terminal, "checking the servers", () -> preflight(source, present, after))
                         .with(goal.findings(present, wanted, source))
                         .with(lostTag(present.topology(), after));
                 preflight = noSave ? preflight.withoutSaving() : preflight;
@@ -163,7 +171,25 @@ public final class MoveCommand implements Callable<Integer> {
                     return notMoved(origin, preflight);
                 }
             }
-            return run(origin, source, options, mover -> mover.move(present.topology(), after));
+            return run(
+                    origin,
+                    source,
+                    options,
+                    mover -> goal.setsReplicas()
+                            ? mover.replicate(present.topology(), after)
+                            : mover.move(present.topology(), after));
+        }
+    }
+
+    private Preflight preflight(TopologySource source, Revision present, Topology after) {
+        return goal.setsReplicas()
+                ? Preflight.ofReplication(source, present, after, allKeys, trust::addTo)
+                : Preflight.of(source, present, after, allKeys, trust::addTo);
+    }
+
+    private static void requireFit(Revision present) {
+        if (!present.replicationFits()) {
+            throw new Fault(SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY + "; nothing was changed");
         }
     }
 
@@ -203,7 +229,7 @@ public final class MoveCommand implements Callable<Integer> {
     }
 
     private void showPlan(NamedTopology before, NamedTopology after) {
-        Plan plan = Plan.of(before, after, terminal);
+        Plan plan = replicated ? Plan.ofReplication(before, after, terminal) : Plan.of(before, after, terminal);
         report.add(plan);
         show(() -> text.plan(plan, before.topology(), after.topology()));
     }
@@ -211,7 +237,7 @@ public final class MoveCommand implements Callable<Integer> {
     private boolean accepts(Preflight preflight, Throttle throttle) {
         named = preflight.bigKeys();
         report.add(preflight);
-        show(() -> text.preflight(preflight, throttle));
+        show(() -> text.preflight(preflight, throttle, replicated));
         if (preflight.has(Finding.Level.REFUSED) || (preflight.has(Finding.Level.RISK) && !force)) {
             return false;
         }
@@ -240,7 +266,7 @@ public final class MoveCommand implements Callable<Integer> {
     /** The end is reported before the signal is closed, because after Ctrl-C the process ends there. */
     @SuppressWarnings("try") // the signal is only to be caught meanwhile
     private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
-        MoveProgress progress = new MoveProgress(terminal, named);
+        MoveProgress progress = replicated ? MoveProgress.ofRefill(terminal) : new MoveProgress(terminal, named);
         try (Mover mover = Mover.open(source, options.withProgress(progress));
                 EndSignal signal = new EndSignal(mover::stop)) {
             Revision before = source.current();

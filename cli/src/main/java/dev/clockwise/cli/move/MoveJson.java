@@ -63,6 +63,11 @@ final class MoveJson {
                         .number("bytes", big.bytes())
                         .number("heldMillis", millis(big.copyTime()))));
         json.array(
+                "gains",
+                preflight.gains(),
+                gain -> json.object(() ->
+                        json.node("id", gain.node()).number("keys", gain.keys()).number("bytes", gain.bytes())));
+        json.array(
                 "findings",
                 preflight.findings(),
                 finding -> json.object(() -> json.text("level", MoveText.level(finding))
@@ -72,6 +77,7 @@ final class MoveJson {
 
     private static void writeOutcome(Outcome outcome, Json json) {
         json.number("version", outcome.revision().version())
+                .number("storedReplicas", outcome.revision().storedReplicas())
                 .text("problem", outcome.problem())
                 .flag("originalsKept", outcome.originalsKept())
                 .number("keys", outcome.keys())

@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
  * Reports on standard error how a move goes on: a line for each step, and its figures below. A terminal rewrites the figures.
  * A pipe gets them every five seconds. A thread of its own prints, so a blocked terminal cannot make the hold longer.
  */
-final class MoveProgress implements Progress, AutoCloseable {
+public final class MoveProgress implements Progress, AutoCloseable {
 
     private static final long PIPE_NANOS = 5_000_000_000L;
     private static final String ERASE = "\r\u001b[K";
@@ -31,6 +31,7 @@ final class MoveProgress implements Progress, AutoCloseable {
     private static final long WARM_NANOS = 1_000_000_000L;
 
     private final Terminal terminal;
+    private final boolean refill;
     private final ExecutorService printer =
             Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
     private final Set<String> named = new HashSet<>();
@@ -43,8 +44,18 @@ final class MoveProgress implements Progress, AutoCloseable {
 
     /** {@code known} are the big keys that the user has heard of. */
     MoveProgress(Terminal terminal, List<BigKey> known) {
-        this.terminal = terminal;
+        this(terminal, false);
         known.forEach(big -> named.add(big.name()));
+    }
+
+    private MoveProgress(Terminal terminal, boolean refill) {
+        this.terminal = terminal;
+        this.refill = refill;
+    }
+
+    /** For keys that have replicas. How many will be copied or deleted is not known. */
+    public static MoveProgress ofRefill(Terminal terminal) {
+        return new MoveProgress(terminal, true);
     }
 
     @Override
@@ -53,8 +64,9 @@ final class MoveProgress implements Progress, AutoCloseable {
         begunAt = terminal.clock().getAsLong();
         reportedAt = begunAt;
         switch (next) {
-            case CLEAN -> line("preparing the new owners");
-            case COPY -> line("copying, while the old owners serve");
+            case CLEAN -> line(refill ? "preparing the servers and the routers" : "preparing the new owners");
+            case COPY ->
+                line(refill ? "copying the keys to the nodes that lack them" : "copying, while the old owners serve");
             case COMPARE -> line("comparing the copy with the original");
             case PERSIST -> line("waiting until the copy is on disk");
             case PAUSE -> line("copying big keys, while their writes wait");
@@ -67,17 +79,19 @@ final class MoveProgress implements Progress, AutoCloseable {
 
     @Override
     public void copied(Copied copied) {
+        boolean warm = terminal.clock().getAsLong() - begunAt >= WARM_NANOS;
+        String rest = ", " + Wording.bytes(copied.bytes())
+                + (warm ? ", " + MoveText.range(copied.soonest(), copied.latest()) + " left" : "");
         copiedKeys = copied.keys();
-        if (step == Step.COPY || step == Step.PAUSE) {
+        if (refill) {
+            figures(Wording.plural(copied.keys(), "key") + rest);
+        } else if (step == Step.COPY || step == Step.PAUSE) {
             long all = Math.max(copied.keys(), copied.expectedKeys());
             String bar = Bars.of((double) copied.keys() / Math.max(1, all), BAR);
             String keys = copied.keys() == all && copied.waiting() > 0
                     ? Wording.plural(copied.waiting(), "changed key") + " to catch up"
                     : Wording.count(copied.keys()) + " of " + Wording.plural(all, "key");
-            boolean warm = terminal.clock().getAsLong() - begunAt >= WARM_NANOS;
-            figures((terminal.errorScreen() ? bar + "·".repeat(BAR - bar.length()) + " " : "")
-                    + keys + ", " + Wording.bytes(copied.bytes())
-                    + (warm ? ", " + MoveText.range(copied.soonest(), copied.latest()) + " left" : ""));
+            figures((terminal.errorScreen() ? bar + "·".repeat(BAR - bar.length()) + " " : "") + keys + rest);
         }
     }
 
@@ -97,7 +111,7 @@ final class MoveProgress implements Progress, AutoCloseable {
     @Override
     public void removed(long keys) {
         figures(
-                keys <= copiedKeys
+                keys <= copiedKeys && !refill
                         ? Wording.count(keys) + " of " + Wording.plural(copiedKeys, "key") + " deleted"
                         : Wording.plural(keys, "key") + " deleted");
     }

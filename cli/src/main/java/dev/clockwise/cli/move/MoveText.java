@@ -2,6 +2,7 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.plan.Plan;
 import dev.clockwise.cli.terminal.Styled;
@@ -16,6 +17,7 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -36,7 +38,7 @@ final class MoveText {
     }
 
     void plan(Plan plan, Topology before, Topology after) {
-        if (plan.changesOwners()) {
+        if (plan.changesOwners() || plan.changesCopies()) {
             plan.print(terminal);
         } else {
             plan.printChanges(terminal);
@@ -59,7 +61,7 @@ final class MoveText {
         }
     }
 
-    void preflight(Preflight preflight, Throttle throttle) {
+    void preflight(Preflight preflight, Throttle throttle, boolean replicated) {
         if (!preflight.has(Finding.Level.REFUSED)) {
             Duration soonest = preflight.copyTime(throttle).plus(preflight.removalTime(throttle));
             Duration latest = soonest.plus(preflight.copyTime(Throttle.DEFAULT).multipliedBy(SLOWER - 1));
@@ -68,6 +70,9 @@ final class MoveText {
                     preflight.sawAll() ? " (counted)" : " (estimated)",
                     ", about " + Wording.bytes(preflight.bytes()) + " of memory. Expect " + range(soonest, latest)
                             + ".");
+            if (replicated) {
+                gains(preflight.gains());
+            }
             bigKeys(preflight);
         }
         if (preflight.findings().isEmpty()) {
@@ -83,6 +88,25 @@ final class MoveText {
         return finding.level().name().toLowerCase(Locale.ROOT);
     }
 
+    private void gains(List<Preflight.Gain> gains) {
+        if (gains.isEmpty()) {
+            return;
+        }
+        Table table = new Table("NODE", ">GAINS KEYS", ">MEMORY");
+        gains.stream()
+                .sorted(Comparator.comparing(Preflight.Gain::bytes).reversed())
+                .limit(LISTED)
+                .forEach(gain ->
+                        table.row(Wording.id(gain.node()), Wording.count(gain.keys()), Wording.bytes(gain.bytes())));
+        terminal.line();
+        table.note(more(gains)).print(terminal);
+        terminal.line();
+    }
+
+    private static String more(List<?> all) {
+        return all.size() > LISTED ? "and " + Wording.count(all.size() - LISTED) + " more (--json lists all)" : "";
+    }
+
     private void bigKeys(Preflight preflight) {
         List<BigKey> all = preflight.bigKeys();
         if (!all.isEmpty()) {
@@ -96,10 +120,7 @@ final class MoveText {
                             big.elements() == 0 ? "-" : Wording.count(big.elements()),
                             Wording.bytes(big.bytes()),
                             time(big.copyTime())));
-            table.note(
-                            all.size() > LISTED
-                                    ? "and " + Wording.count(all.size() - LISTED) + " more (--json lists all)"
-                                    : "")
+            table.note(more(all))
                     .note(
                             "Only a big key that keeps changing is held, and only its writes wait. The times of such keys add up.")
                     .print(terminal);
@@ -117,26 +138,39 @@ final class MoveText {
         }
         boolean moved = outcome.end() == Outcome.End.MOVED;
         String deleted = "Deleted " + Wording.plural(outcome.removed(), "leftover key") + ".";
-        if (outcome.revision().equals(before)) {
+        // A failover may have raised the version meanwhile.
+        boolean idle = before.storedReplicas() > 1 && before.next().isEmpty() && outcome.attempts() == 0;
+        if (idle || outcome.revision().equals(before)) {
             terminal.line(
                     Styled.bold(moved ? "Nothing to move. " : "No move is under way. "),
-                    "The nodes of version " + before.version() + " serve. " + deleted);
+                    "The nodes of version " + outcome.revision().version() + " serve. " + deleted);
             return;
         }
         terminal.line();
         if (moved && outcome.attempts() > 0) {
+            int copies = outcome.revision().storedReplicas();
+            boolean replicated = copies > 1 || before.storedReplicas() > 1;
             terminal.line(
-                    Styled.bold("Moved " + Wording.plural(outcome.keys(), "key") + " in " + time(outcome.took()) + "."),
+                    Styled.bold((replicated ? "Copied " : "Moved ") + Wording.plural(outcome.keys(), "key") + " in "
+                            + time(outcome.took()) + "."),
                     " Their commands were held for " + time(outcome.hold()) + ".",
                     outcome.pause().isZero() ? "" : " Writes of big keys waited " + time(outcome.pause()) + ".");
-            terminal.line("Sent " + Wording.bytes(outcome.bytes()) + ", compared "
-                    + Wording.plural(outcome.compared(), "value") + ", deleted "
+            terminal.line("Sent " + Wording.bytes(outcome.bytes())
+                    + (replicated ? "" : ", compared " + Wording.plural(outcome.compared(), "value")) + ", deleted "
                     + Wording.plural(outcome.removed(), "leftover key") + ".");
+            if (replicated) {
+                terminal.line(SyncState.summary(outcome.revision()));
+            }
             terminal.line(
                     "The topology has epoch " + outcome.revision().topology().epoch() + " now, and version "
                             + outcome.revision().version() + ".");
             if (outcome.problem() == null) {
-                terminal.line("To go back: " + command(origin, "--reverse"));
+                terminal.line("To go back: "
+                        + command(
+                                origin,
+                                replicated && copies == 1
+                                        ? "--reverse --replicas " + before.storedReplicas()
+                                        : "--reverse"));
             }
         } else {
             terminal.line(Styled.bold("The move is cancelled."), " The old owners serve all keys. " + deleted);

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 final class Rerun {
 
     /** The options that name the change, in a command as the history keeps it. */
-    private static final Pattern GOAL =
-            Pattern.compile("--reverse\\b|--(add|remove|weight|zone|address|replace|placement)[= ]('[^']*'|\\S+)");
+    private static final Pattern GOAL = Pattern.compile(
+            "--reverse\\b|--(add|remove|weight|zone|address|replace|placement|replicas)[= ]('[^']*'|\\S+)");
 
     private Rerun() {}
 

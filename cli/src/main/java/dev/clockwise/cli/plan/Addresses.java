@@ -4,7 +4,10 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeAddress;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Stops a wrong address before it reaches the routers. */
@@ -37,6 +40,21 @@ public final class Addresses {
             if (refusal.isPresent()) {
                 throw new Fault("routers would refuse the address of node " + node.quotedId() + ": " + refusal.get()
                         + ", or add --force; nothing was written");
+            }
+        }
+    }
+
+    /** Replicas need distinct servers. */
+    static void requireDistinct(Topology topology) {
+        Map<String, Node> byServer = new HashMap<>();
+        for (Node node : topology.nodes()) {
+            boolean served =
+                    node.isActive() && !isEmbedded(node) && refusal(node).isEmpty();
+            Node twin = served ? byServer.putIfAbsent(MovingKeys.server(node), node) : null;
+            if (twin != null) {
+                throw new Fault("nodes " + twin.quotedId() + " and " + node.quotedId() + " have one address, "
+                        + MovingKeys.server(node)
+                        + ", and replicas need distinct servers: give each node its own; nothing was written");
             }
         }
     }

@@ -58,6 +58,9 @@ final class ApplyOptions {
         Addresses.requireFitFor(origin, after.topology());
         Publisher.requirePlain(before, force);
         Publisher.requireNoMoveIn(after);
+        if (before.replication().isPresent()) {
+            Publisher.requireSameHolders(before.then(after.topology()));
+        }
     }
 
     /** Whether the plan is to be applied. A plan with a warning needs {@code --force}. */

@@ -30,17 +30,30 @@ public final class Plan {
         return of(before, after, (movement, version) -> OldValues.NONE, terminal);
     }
 
+    /** The plan of a move that begins, changes or ends replication, or keeps it. No node is asked. */
+    public static Plan ofReplication(NamedTopology before, NamedTopology after, Terminal terminal) {
+        CopyChange.Counts copies = new CopyChange.Counts(
+                before.revision().storedReplicas(), after.topology().replicas(), true);
+        return of(before, after, copies, (movement, version) -> OldValues.NONE, terminal);
+    }
+
     /** Works the plan out, and asks for old values at the nodes that gain keys. */
     public static Plan of(
             NamedTopology before, NamedTopology after, BiFunction<Movement, Long, OldValues> ask, Terminal terminal) {
+        return of(before, after, CopyChange.Counts.of(before.revision(), after.revision()), ask, terminal);
+    }
+
+    private static Plan of(
+            NamedTopology before,
+            NamedTopology after,
+            CopyChange.Counts copies,
+            BiFunction<Movement, Long, OldValues> ask,
+            Terminal terminal) {
         return Phase.of(terminal, "working out the movement", () -> {
             Movement movement = movement(Placement.of(before.topology()), Placement.of(after.topology()));
             PlanAnalysis analysis = new PlanAnalysis(movement, null, new TopologyChanges(before, after).report(false));
             return new Plan(analysis.report(
-                    before,
-                    after,
-                    after.topology().replicas(),
-                    ask.apply(movement, before.revision().version())));
+                    before, after, copies, ask.apply(movement, before.revision().version())));
         });
     }
 
@@ -87,6 +100,11 @@ public final class Plan {
     /** Whether any key gets another node. */
     public boolean changesOwners() {
         return !report.flows().isEmpty();
+    }
+
+    /** Whether a copy is created or dropped. */
+    public boolean changesCopies() {
+        return report.changesCopies();
     }
 
     /** Writes the fields of {@code plan --json} into the object that is open. */

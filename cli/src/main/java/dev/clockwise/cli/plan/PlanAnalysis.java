@@ -12,7 +12,6 @@ import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.inspect.OldValues;
-import dev.clockwise.placement.Arcs;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,7 @@ final class PlanAnalysis {
         this.changes = changes;
     }
 
-    PlanReport report(NamedTopology before, NamedTopology after, int copies, OldValues oldValues) {
+    PlanReport report(NamedTopology before, NamedTopology after, CopyChange.Counts copies, OldValues oldValues) {
         return new PlanReport(
                 side(before, movement.before()),
                 side(after, movement.after()),
@@ -47,7 +46,7 @@ final class PlanAnalysis {
                 flows(),
                 movement.arcs().size(),
                 movement.arcs().stream().filter(Arc::isMoved).count(),
-                copies > 1 && hasArcs() ? movement.copies(copies) : null,
+                CopyChange.of(movement, copies),
                 counts == null ? 0 : counts.keys(),
                 counts == null ? List.of() : counts.examples(),
                 oldValues,
@@ -66,12 +65,6 @@ final class PlanAnalysis {
                 balance.minOverMean(),
                 topology.placementFingerprint().toString(),
                 topology.documentFingerprint().toString());
-    }
-
-    private boolean hasArcs() {
-        return Movement.isExact(movement.before(), movement.after())
-                && movement.before().ownership() instanceof Arcs
-                && movement.after().ownership() instanceof Arcs;
     }
 
     private List<CountedFlow> flows() {

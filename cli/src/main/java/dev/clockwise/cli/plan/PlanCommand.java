@@ -149,8 +149,10 @@ public final class PlanCommand implements Callable<Integer> {
             terminal.report("note: a move is under way (version " + before.version() + " is "
                     + before.state().word() + "); this plan starts from the owners before it");
         } else if (!json
-                && after.replicas() == 1
-                && (!report.flows().isEmpty() || report.changes().ofAddressesOnly())
+                && (after.replicas() == 1 || before.storedReplicas() > 1)
+                && (!report.flows().isEmpty()
+                        || report.changesCopies()
+                        || report.changes().ofAddressesOnly())
                 && after.nodes().stream()
                         .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*"))) {
             terminal.printEvenUnread(() -> terminal.line(
@@ -160,7 +162,9 @@ public final class PlanCommand implements Callable<Integer> {
 
     /** Writes all files before anything is printed, so a closed pipe cannot stop a change halfway. */
     private PlanReport planAndWrite(NamedTopology before, NamedTopology after) {
-        int listed = copies.orReplicasOf(after.topology());
+        int asked = copies.orReplicasOf(after.topology());
+        CopyChange.Counts stored = CopyChange.Counts.of(before.revision(), after.revision());
+        CopyChange.Counts listed = asked == stored.after() ? stored : new CopyChange.Counts(asked, asked, false);
         Placement from = TopologyOptions.place(terminal, before.topology());
         Placement to = TopologyOptions.place(terminal, after.topology());
         try (OutputFiles files = files()) {
@@ -169,10 +173,13 @@ public final class PlanCommand implements Callable<Integer> {
             Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
-            OldValues old = Phase.of(
-                    terminal,
-                    "asking the nodes",
-                    () -> ask.oldValues(movement, before.revision().version()));
+            // A replica holds the keys that it may come to own.
+            OldValues old = stored.stored()
+                    ? OldValues.NONE
+                    : Phase.of(
+                            terminal,
+                            "asking the nodes",
+                            () -> ask.oldValues(movement, before.revision().version()));
             PlanReport report =
                     Phase.of(terminal, "adding up shares", () -> analysis.report(before, after, listed, old));
             writeDrafts(files, report, movement, after.revision());

@@ -77,13 +77,16 @@ final class PlanJson {
         return json.share(amount.share()).count("keys", amount.keys());
     }
 
-    private void copies(@Nullable CopyMovement copies) {
-        if (copies == null) {
+    private void copies(@Nullable CopyChange change) {
+        if (change == null) {
             json.nothing("copies");
             return;
         }
+        CopyMovement copies = change.movement();
         json.object("copies", () -> {
-            json.number("replicas", copies.copies());
+            json.number("replicas", copies.copies())
+                    .number("replicasBefore", change.before())
+                    .text("method", change.method().toString());
             part("created", copies.created());
             part("kept", copies.kept());
             part("dropped", copies.dropped());

@@ -1,6 +1,5 @@
 package dev.clockwise.cli.plan;
 
-import dev.clockwise.CopyMovement;
 import dev.clockwise.Movement;
 import dev.clockwise.Share;
 import dev.clockwise.cli.plan.PlanReport.Amount;
@@ -54,7 +53,7 @@ final class PlanPage {
             tables.put("From where to where", PlanTables.flows(report));
         }
         tables.put("What changes", list("CHANGE", report.changes().sentences()));
-        CopyMovement copies = report.copies();
+        CopyChange copies = report.copies();
         if (copies != null) {
             tables.put(PlanTables.copiesTitle(copies), PlanTables.copies(copies).note(PlanTables.copiesInAll(copies)));
         }

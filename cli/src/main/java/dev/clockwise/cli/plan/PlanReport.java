@@ -1,6 +1,5 @@
 package dev.clockwise.cli.plan;
 
-import dev.clockwise.CopyMovement;
 import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param needless what moves between nodes that did not change
  * @param flows the largest comes first
  * @param arcs how many arcs there are; 0 if the rule has none
- * @param copies null if a key has one copy, or if the rule has no arcs
+ * @param copies null if a key has one copy, or if the rule has no arcs and no stored copy changes
  * @param keys how many of the user's keys were counted; 0 without {@code --keys}
  * @param coldKeys the first of the user's keys that move
  * @param oldValues keys that nodes hold before they gain them
@@ -34,11 +33,16 @@ record PlanReport(
         List<CountedFlow> flows,
         long arcs,
         long movedArcs,
-        @Nullable CopyMovement copies,
+        @Nullable CopyChange copies,
         long keys,
         List<String> coldKeys,
         OldValues oldValues,
         @Nullable String warning) {
+
+    /** Whether a copy is created or dropped. */
+    boolean changesCopies() {
+        return copies != null && copies.isAny();
+    }
 
     /** The topology before or after the change. */
     record Side(

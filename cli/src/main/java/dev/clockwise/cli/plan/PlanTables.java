@@ -47,19 +47,22 @@ final class PlanTables {
                 : Wording.count(report.movedArcs()) + " of " + Wording.plural(report.arcs(), "arc") + " touched";
     }
 
-    static String copiesTitle(CopyMovement copies) {
-        return "With " + copies.copies() + " copies of each key";
+    static String copiesTitle(CopyChange change) {
+        int after = change.movement().copies();
+        return (change.before() == after ? "With " : "From " + change.before() + " to ") + Wording.copies(after)
+                + " of each key";
     }
 
-    static String copiesInAll(CopyMovement copies) {
+    static String copiesInAll(CopyChange change) {
+        CopyMovement copies = change.movement();
         return copies.created().toPercent(1) + " created, " + copies.kept().toPercent(1) + " kept, "
-                + copies.dropped().toPercent(1) + " dropped (exact; one copy of every key is 100 %)";
+                + copies.dropped().toPercent(1) + " dropped (" + change.method() + "; one copy of every key is 100 %)";
     }
 
-    static Table copies(CopyMovement copies) {
+    static Table copies(CopyChange change) {
         Table table = new Table("NODE", ">CREATED", ">KEPT", ">DROPPED");
         int shown = 0;
-        for (CopyMovement.NodeCopies each : copies.nodes()) {
+        for (CopyMovement.NodeCopies each : change.movement().nodes()) {
             boolean touched = !each.created().isZero() || !each.dropped().isZero();
             if (touched && shown++ < LISTED) {
                 table.row(

@@ -1,6 +1,5 @@
 package dev.clockwise.cli.plan;
 
-import dev.clockwise.CopyMovement;
 import dev.clockwise.Share;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
@@ -30,7 +29,10 @@ final class PlanText {
         terminal.line();
         if (report.flows().isEmpty()) {
             boolean addresses = report.changes().ofAddressesOnly();
-            terminal.line(Styled.bold(addresses ? "Address change only: no key moves." : "No key moves."));
+            terminal.line(Styled.bold(
+                    addresses
+                            ? "Address change only: no key moves."
+                            : report.changesCopies() ? "No key changes its owner." : "No key moves."));
         } else {
             amount();
             terminal.line();
@@ -100,7 +102,7 @@ final class PlanText {
     }
 
     private void copies() {
-        CopyMovement copies = report.copies();
+        CopyChange copies = report.copies();
         if (copies != null) {
             terminal.line();
             terminal.line(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesInAll(copies));

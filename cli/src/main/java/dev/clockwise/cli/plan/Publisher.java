@@ -3,6 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.mover.move.Remover;
@@ -65,6 +66,18 @@ public final class Publisher {
                     "a move is under way (version " + present.version() + " is "
                             + present.state().word()
                             + "): wait for its end, run clockwise move --cancel, or add --force to cancel it; nothing was written");
+        }
+    }
+
+    /** Refuses a replicated revision that routers would refuse. Only a move may change which nodes hold a key. */
+    public static void requireSameHolders(Revision next) {
+        try {
+            next.requireReplicationFits();
+        } catch (IllegalArgumentException e) {
+            throw new Fault(e.getMessage() + "; nothing was written", e);
+        }
+        if (next.replication().isPresent()) {
+            Addresses.requireDistinct(next.topology());
         }
     }
 
@@ -148,6 +161,8 @@ public final class Publisher {
             NamedTopology each = NamedTopology.byVersion(entry.revision());
             if (entry.version() > first) {
                 String what = previous == null
+                                || !SyncState.changes(previous.revision(), entry.revision())
+                                        .isEmpty()
                         ? entry.command()
                         : Wording.list(
                                 new TopologyChanges(previous, each)

@@ -11,9 +11,12 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -72,6 +75,10 @@ abstract class ChangeCommand extends StoreCommand {
     }
 
     private ChangeReport create(Versions versions, NamedTopology wanted) {
+        Optional<Revision> recorded = versions.lastRecorded();
+        Revision draft = Revision.of(wanted.revision().version(), wanted.topology())
+                .withReplication(section(recorded, wanted.revision()));
+        Publisher.requireSameHolders(draft);
         show(() -> {
             terminal.line(
                     Styled.bold(store.toString()),
@@ -81,15 +88,36 @@ abstract class ChangeCommand extends StoreCommand {
             ShowReport.printTopology(wanted.topology(), terminal);
         });
         // The routers still serve the last good version, so keys move from there.
-        Plan plan = versions.lastRecorded()
-                .map(last -> showPlan(last, wanted.name(), last.then(wanted.topology())))
+        Plan plan = recorded.map(last -> showPlan(last, wanted.name(), last.then(wanted.topology())))
                 .orElse(null);
         if (!(plan == null ? consents() : accepts(plan))) {
             return new ChangeReport(plan, null, List.of());
         }
-        Revision first = versions.create(
-                Revision.of(wanted.revision().version(), wanted.topology()), Publisher.command(spec), force);
+        Revision first = versions.create(draft, Publisher.command(spec), force);
         return new ChangeReport(plan, first.version(), List.of(Publisher.applied(store, first)));
+    }
+
+    /** A store without a topology gets the newest replication section that is known. An older one may be wrong. */
+    private static Optional<Replication> section(Optional<Revision> recorded, Revision wanted) {
+        return recorded.filter(last -> wanted.replication().isEmpty() || wanted.version() <= last.version())
+                .map(last -> last.then(last.topology()))
+                .orElse(wanted)
+                .replication();
+    }
+
+    /** A store that was restored from a backup may call nodes in sync that are not. */
+    private void requireNoNewerSection(Revision present, NamedTopology wanted) {
+        long newest = wanted.revision().replication().stream()
+                .flatMap(section -> section.members().stream())
+                .mapToLong(Member::since)
+                .max()
+                .orElse(0);
+        if (newest > present.version()) {
+            throw new Fault(
+                    wanted.name() + " knows which nodes were in sync at version " + newest + ", and " + store
+                            + " is at version " + present.version()
+                            + ": if it was restored from a backup, delete its document, and apply the newest one; nothing was written");
+        }
     }
 
     private ChangeReport replace(TopologySource source, NamedTopology wanted) {
@@ -103,6 +131,8 @@ abstract class ChangeCommand extends StoreCommand {
             throw publisher.conflict(over);
         }
         Publisher.requirePlain(present, force);
+        requireNoNewerSection(present, wanted);
+        Publisher.requireSameHolders(next);
         if (isDraft() && !force) {
             Addresses.requireAsBefore(present.topology(), wanted.topology());
         }
@@ -126,7 +156,7 @@ abstract class ChangeCommand extends StoreCommand {
             return next;
         }
         long epoch = Math.max(next.topology().epoch(), wanted.topology().epoch());
-        return Revision.of(wanted.version(), wanted.topology().withEpoch(epoch));
+        return next.withVersion(wanted.version()).withTopology(wanted.topology().withEpoch(epoch));
     }
 
     private Plan showPlan(Revision before, String name, Revision after) {

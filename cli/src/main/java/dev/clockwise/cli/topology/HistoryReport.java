@@ -1,5 +1,6 @@
 package dev.clockwise.cli.topology;
 
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.plan.Plan;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
@@ -46,11 +47,25 @@ record HistoryReport(List<Step> steps) implements Report {
         Revision previous = step.previous();
         Revision revision = step.entry().revision();
         List<String> lines = new ArrayList<>(plan.summary());
-        if (previous == null || previous.state() == Revision.State.PLAIN) {
+        if (previous == null) {
             return lines;
         }
-        if (revision.topology().equals(previous.topology()) && !revision.completes(previous)) {
+        boolean moving = previous.state() != Revision.State.PLAIN;
+        List<String> states = revision.completes(previous) ? List.of() : SyncState.changes(previous, revision);
+        if (revision.topology().equals(previous.topology())
+                && !revision.completes(previous)
+                && (moving || !states.isEmpty())) {
             lines.clear();
+        }
+        lines.addAll(states);
+        if (revision.storedReplicas() != previous.storedReplicas()) {
+            lines.add(
+                    revision.storedReplicas() == 1
+                            ? "replication has ended"
+                            : "routers store " + Wording.copies(revision.storedReplicas()) + " of each key");
+        }
+        if (!moving) {
+            return lines;
         }
         lines.add(
                 0,
@@ -100,5 +115,6 @@ record HistoryReport(List<Step> steps) implements Report {
                 .text(
                         "deadline",
                         entry.revision().deadline().map(Instant::toString).orElse(null));
+        SyncState.write(entry.revision(), json);
     }
 }

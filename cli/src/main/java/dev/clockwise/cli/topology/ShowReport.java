@@ -2,10 +2,12 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
@@ -24,6 +26,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
         HistoryReport.printHead(entry, terminal);
         terminal.line();
         printTopology(revision.topology(), terminal);
+        revision.replication().ifPresent(section -> printReplication(revision, section, terminal));
         revision.next().ifPresent(next -> {
             terminal.line();
             terminal.line(Styled.bold("After the move:"));
@@ -31,6 +34,19 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
             terminal.line(
                     "If no clockwise move runs any more, start it again, or end the move with clockwise move --cancel.");
         });
+    }
+
+    private static void printReplication(Revision revision, Replication section, Terminal terminal) {
+        terminal.line();
+        terminal.line(SyncState.summary(revision));
+        section.notInSync()
+                .forEach(member -> terminal.line("  ", Styled.warning(member.id() + " is " + SyncState.of(member))));
+        if (!revision.replicationFits()) {
+            terminal.line(Styled.warning("warning: " + SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY));
+        } else if (section.isRecovering()) {
+            terminal.line(
+                    Styled.warning("Some keys have no in-sync copy. If no recovery runs, run clockwise recover."));
+        }
     }
 
     static void printTopology(Topology topology, Terminal terminal) {

@@ -32,15 +32,15 @@ public final class CopySweep {
     }
 
     /** The copies that move. Both placements must have arcs, and the same key hash. */
-    public static CopyMovement of(Placement before, Placement after, int copies) {
+    public static CopyMovement of(Placement before, int copiesBefore, Placement after, int copies) {
         Arcs was = (Arcs) before.ownership();
         Arcs is = (Arcs) after.ownership();
         CopySweep sweep = new CopySweep(after);
         ArcSweep.forEach(
                 was,
                 is,
-                (cellBefore, cellAfter, from, to) ->
-                        sweep.add(new CopyArc(from, to, was.owners(cellBefore, copies), is.owners(cellAfter, copies))));
+                (cellBefore, cellAfter, from, to) -> sweep.add(
+                        new CopyArc(from, to, was.owners(cellBefore, copiesBefore), is.owners(cellAfter, copies))));
         List<NodeCopies> nodes = sweep.sums.values().stream()
                 .sorted(Comparator.comparing(sum -> sum.node.id(), Node.ID_ORDER))
                 .map(sum -> new NodeCopies(sum.node, sum.created.share(), sum.kept.share(), sum.dropped.share()))

@@ -24,6 +24,7 @@ final class Publisher {
     /** See {@link StoreSource#create}. */
     static Revision create(Store store, Revision first, String command, boolean overCorrupt) {
         requireActiveNode(first.topology());
+        first.requireReplicationFits();
         History history = new History(store);
         while (true) {
             Store.Content content = store.read().orElse(null);

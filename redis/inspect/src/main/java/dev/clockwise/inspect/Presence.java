@@ -21,14 +21,17 @@ import org.jspecify.annotations.Nullable;
  * @param serves the {@linkplain #role role} of this server, {@link #CHANGING} or {@link #UNTOLD}
  * @param standInMillis how long keys live that the router writes at stand-ins; 0 if it does not reroute
  * @param addresses a digest of the hosts and ports of all its nodes
- * @param writesStore whether the router may publish a topology; null if that is unknown */
+ * @param writesStore whether the router may publish a topology; null if that is unknown
+ * @param replicates whether it can serve a replicated topology
+ */
 public record Presence(
         String router,
         String serves,
         long version,
         long standInMillis,
         String addresses,
-        @Nullable Boolean writesStore) {
+        @Nullable Boolean writesStore,
+        boolean replicates) {
     public static final String CHANGING = "changing";
 
     /** The router is connected, but it shows no presence record. */
@@ -36,7 +39,7 @@ public record Presence(
 
     private static final Pattern NAME = Pattern.compile(
             " name=(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
-                    + "(?:,store:(\\w+))?|,version:(\\d{1,19}))? ");
+                    + "(?:,store:(\\w+))?(,can:replicate)?|,version:(\\d{1,19}))? ");
 
     /** A digest of the placement and the node's id. Servers with equal roles own the same keys. */
     public static String role(Topology topology, Node node) {
@@ -63,19 +66,21 @@ public record Presence(
                         Long.parseUnsignedLong(name.group(3)),
                         Long.parseLong(name.group(4)),
                         name.group(5),
-                        name.group(6) == null ? null : name.group(6).equals("writes")));
+                        name.group(6) == null ? null : name.group(6).equals("writes"),
+                        name.group(7) != null));
             } else if (!name.group(1).startsWith(Nodes.MOVER)) {
                 silent.merge(
-                        name.group(1), name.group(7) == null ? 0 : Long.parseUnsignedLong(name.group(7)), Math::max);
+                        name.group(1), name.group(8) == null ? 0 : Long.parseUnsignedLong(name.group(8)), Math::max);
             }
         }
         plates.forEach(plate -> silent.remove(plate.router()));
-        silent.forEach((router, version) -> plates.add(new Presence(router, UNTOLD, version, 0, "", null)));
+        silent.forEach((router, version) -> plates.add(new Presence(router, UNTOLD, version, 0, "", null, false)));
         return plates;
     }
 
     public String name() {
         return router + ",serves:" + serves + ",version:" + version + ",stand-in:" + standInMillis + ",at:" + addresses
-                + (writesStore == null ? "" : writesStore ? ",store:writes" : ",store:reads");
+                + (writesStore == null ? "" : writesStore ? ",store:writes" : ",store:reads")
+                + (replicates ? ",can:replicate" : "");
     }
 }

@@ -138,8 +138,15 @@ public final class RouterPresence implements AutoCloseable {
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : wanted) {
             String serves = changing ? Presence.CHANGING : Presence.role(now, node);
-            String name =
-                    new Presence(router.name(), serves, served.version(), standInMillis, addresses, writesStore).name();
+            String name = new Presence(
+                            router.name(),
+                            serves,
+                            served.version(),
+                            standInMillis,
+                            addresses,
+                            writesStore,
+                            !router.reroutes())
+                    .name();
             Shown old = shown.get(node);
             if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
                 AsyncNodeClient line = old == null ? router.nodes().line(node) : old.line();

@@ -54,7 +54,9 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
      * @param nodes it is connected to so many nodes
      * @param version the lowest that it reports; null if it reports none
      * @param state how it stands to the document
-     * @param writesStore whether it may publish a topology; null if that is unknown */
+     * @param writesStore whether it may publish a topology; null if that is unknown
+     * @param replicates whether it can serve a replicated topology; null if that is unknown
+     */
     public record Seen(
             String name,
             String host,
@@ -62,7 +64,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
             int nodes,
             @Nullable Long version,
             State state,
-            @Nullable Boolean writesStore) {
+            @Nullable Boolean writesStore,
+            @Nullable Boolean replicates) {
         private Seen with(Seen other, int allNodes) {
             Long lowest = Stream.of(version, other.version)
                     .filter(Objects::nonNull)
@@ -75,7 +78,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
                     allNodes,
                     lowest,
                     state.compareTo(other.state) > 0 ? state : other.state,
-                    writesStore == null ? other.writesStore : writesStore);
+                    writesStore == null ? other.writesStore : writesStore,
+                    replicates == null ? other.replicates : replicates);
         }
     }
 
@@ -127,7 +131,8 @@ public record Routers(List<Seen> seen, int answered, List<String> problems) {
                         1,
                         state == State.UNTOLD ? null : plate.version(),
                         state,
-                        plate.writesStore());
+                        plate.writesStore(),
+                        plate.serves().equals(Presence.UNTOLD) ? null : plate.replicates());
                 routers.merge(plate.router(), router, (a, b) -> a.with(b, 1));
             }
         }

@@ -77,10 +77,10 @@ class DisagreementsTest {
     void anotherEpochIsToldOnceAndOnlyIfItLasts() {
         Disagreements disagreements = new Disagreements("self", log::add);
         List<Presence> plates = List.of(
-                new Presence("self", "x", 5, 0, "", null),
-                new Presence("same", "x", 5, 0, "", null),
-                new Presence("changes", Presence.CHANGING, 5, 0, "", null),
-                new Presence("late", "y", 4, 0, "", null));
+                new Presence("self", "x", 5, 0, "", null, true),
+                new Presence("same", "x", 5, 0, "", null, true),
+                new Presence("changes", Presence.CHANGING, 5, 0, "", null, true),
+                new Presence("late", "y", 4, 0, "", null, true));
         for (int second = 0; second < 60; second += 10) {
             disagreements.look(Node.of("a"), plates, second);
             assertThat(log).hasSize(second < Disagreements.LONG_SECONDS ? 0 : 1);

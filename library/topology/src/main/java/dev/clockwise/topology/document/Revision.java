@@ -174,13 +174,18 @@ public record Revision(
         return replication.isPresent() && next.isPresent() ? next.get().replicas() : storedReplicas();
     }
 
+    /** Whether the replication section describes this topology, or there is none. */
+    public boolean replicationFits() {
+        return replication.map(section -> section.describes(topology, next)).orElse(true);
+    }
+
     /**
      * Refuses a replicated revision whose placement was changed without a move. A node that lacks keys would serve them.
      *
      * @throws IllegalArgumentException if the section describes another topology
      */
     public void requireReplicationFits() {
-        if (replication.filter(section -> !section.describes(topology, next)).isPresent()) {
+        if (!replicationFits()) {
             throw new IllegalArgumentException("this topology is replicated, so only a move may change its nodes,"
                     + " weights, zones, placement or replicas: use clockwise move");
         }

@@ -90,11 +90,12 @@ public final class Removal {
                 .forEach(this::check);
     }
 
-    /** No key is removed by a topology that keeps copies. This holds for moves too. */
+    /** No key is removed by a topology whose clients may keep copies themselves. This holds for moves too. */
     public static void requireNoCopies(Topology topology) {
         if (topology.replicas() > 1) {
             throw new MoveException("the topology has replicas: " + topology.replicas()
-                    + ", so stray keys may be copies: if no client keeps copies, set replicas: 1");
+                    + " without replication, so stray keys may be copies: run clockwise move --replicas "
+                    + topology.replicas() + ", or set replicas: 1 if no client keeps copies");
         }
     }
 

@@ -21,8 +21,12 @@ import java.util.function.UnaryOperator;
  * @param after who owned them after it
  * @param begun the version with which it began
  * @param hold the version of its hold
- * @param command the command that published its switch */
-public record LastMove(Topology before, Topology after, long begun, long hold, String command) {
+ * @param command the command that published its switch
+ * @param copiesBefore on so many nodes each key was stored before it
+ * @param copiesAfter the same after it
+ */
+public record LastMove(
+        Topology before, Topology after, long begun, long hold, String command, int copiesBefore, int copiesAfter) {
 
     /** Finds it in the history. Waits for the store. */
     public static Optional<LastMove> in(TopologySource source) {
@@ -40,15 +44,24 @@ public record LastMove(Topology before, Topology after, long begun, long hold, S
                         later.topology(),
                         history.get(first).version(),
                         earlier.version(),
-                        history.get(i).command()));
+                        history.get(i).command(),
+                        earlier.storedReplicas(),
+                        later.storedReplicas()));
             }
         }
         return Optional.empty();
     }
 
+    /** The topology of the way back. If this move began replication, the way back ends it. */
+    public Topology back() {
+        return copiesAfter > 1 ? before.withReplicas(copiesBefore) : before;
+    }
+
     /** Whether a source still has originals. Their removal ends by raising its fence. A silent source does not count. */
     public boolean hasLeftovers(Revision present, UnaryOperator<NodeOptions> options) {
-        List<Node> sources = Sides.of(MovingKeys.of(before, after)).sources();
+        List<Node> sources = Sides.of(MovingKeys.of(before, after).withCopies(copiesBefore, copiesAfter))
+                .inSyncBy(present)
+                .sources();
         try (Nodes nodes = Nodes.open(sources, present.version(), options)) {
             List<CompletableFuture<Long>> fences = sources.stream()
                     .map(node -> nodes.line(node).fence().exceptionally(silent -> -1L))

@@ -28,6 +28,7 @@ final class Checks {
     private static final int LISTED = 3;
 
     private final Revision present;
+    private final MovingKeys moving;
     private final List<Survey> sources;
     private final List<Survey> targets;
     private final Predicate<Node> wasOurs;
@@ -37,11 +38,13 @@ final class Checks {
     /** {@code wasOurs} reports whether a recent document names the server of a node. */
     Checks(
             Revision present,
+            MovingKeys moving,
             List<Survey> sources,
             List<Survey> targets,
             Predicate<Node> wasOurs,
             Supplier<Optional<String>> whyOnlyCopies) {
         this.present = present;
+        this.moving = moving;
         this.sources = sources;
         this.targets = targets;
         this.wasOurs = wasOurs;
@@ -56,12 +59,18 @@ final class Checks {
         if (findings.isEmpty()) { // else the rest may only be the effects of a wrong address
             routers(all);
             all.forEach(this::strangers);
-            findings.addAll(Safeguards.check(sources, targets));
+            findings.addAll(Safeguards.check(sources, targets, moving.copiesAfter() > 1));
             findings.addAll(wholeKeys(sources.stream()
-                    .flatMap(source -> source.keys().big().stream())
+                    .flatMap(source -> source.keys().bigToCopy().stream())
+                    .map(big -> moving.isReplicated() ? ReplicaChecks.asCopied(big) : big)
                     .toList()));
+            if (moving.isReplicated()) {
+                findings.addAll(ReplicaChecks.ofServers(moving, all, targets));
+            }
             for (Survey target : targets) {
-                versions(target);
+                if (!moving.isReplicated()) {
+                    versions(target);
+                }
                 memory(target);
                 settings(target);
                 keysInTheWay(target);
@@ -198,6 +207,9 @@ final class Checks {
         long coming = sources.stream()
                 .mapToLong(source -> source.keys().bytesTo(target.node()))
                 .sum();
+        if (coming == 0 && moving.isReplicated()) {
+            return;
+        }
         long needed = target.number("used_memory") - target.keys().bytesInTheWay() + coming;
         String limit = target.number("maxmemory") > 0 ? "maxmemory" : "total_system_memory";
         long most = target.number(limit);

@@ -3,13 +3,16 @@ package dev.clockwise.mover.preflight;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Sides;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * A look at the first keys of a server. To look at all would take about as long as the move. So the walk goes further only
@@ -26,7 +29,10 @@ final class KeySample {
     private final String server;
     private final long total;
 
-    /** The keys seen that leave, by the server that takes them. */
+    /** The servers that take part. The first of them among a key's holders counts the key. */
+    private final Set<String> sources;
+
+    /** The keys seen that are copied, by the server that takes them. */
     private final Map<String, Long> leaving = new HashMap<>();
 
     private final List<BigKey> big = new ArrayList<>();
@@ -34,7 +40,8 @@ final class KeySample {
     private double smallBytes;
 
     /** Nothing is asked yet. The server has {@code total} keys. */
-    KeySample(BlockingNodeClient client, MovingKeys moving, long total) {
+    KeySample(BlockingNodeClient client, MovingKeys moving, Sides sides, long total) {
+        this.sources = sides.sources().stream().map(MovingKeys::server).collect(Collectors.toSet());
         this.client = client;
         this.moving = moving;
         this.server = MovingKeys.server(client.node());
@@ -65,18 +72,34 @@ final class KeySample {
     }
 
     private void count(List<byte[]> keys) {
-        List<byte[]> going = new ArrayList<>();
+        List<byte[]> copied = new ArrayList<>();
         for (byte[] key : keys) {
-            boolean owned = moving.fromServer(key).equals(server);
-            String target = moving.toServer(key);
-            if (owned && !target.equals(server)) {
-                leaving.merge(target, 1L, Long::sum);
-                going.add(key);
-            } else if (!owned && target.equals(server)) {
+            List<String> targets = targets(key);
+            if (isSource(key)) {
+                targets.forEach(target -> leaving.merge(target, 1L, Long::sum));
+                if (!targets.isEmpty() || moving.copiesAfter() > 1) {
+                    copied.add(key);
+                }
+            } else if (targets.contains(server)) {
                 inTheWay++;
             }
         }
-        big.addAll(client.await("EVAL", BigKey.among(client.line(), going)));
+        big.addAll(client.await("EVAL", BigKey.among(client.line(), copied)));
+    }
+
+    private boolean isSource(byte[] key) {
+        return moving.fromServers(key).stream()
+                .filter(sources::contains)
+                .limit(1)
+                .anyMatch(server::equals);
+    }
+
+    /** The servers that gain a key. */
+    private List<String> targets(byte[] key) {
+        List<String> holders = moving.fromServers(key);
+        return moving.toServers(key).stream()
+                .filter(each -> !holders.contains(each))
+                .toList();
     }
 
     /** Whether all keys were seen. Else the figures are estimates. */
@@ -84,7 +107,12 @@ final class KeySample {
         return client.sawAll();
     }
 
-    /** The big keys seen that leave. */
+    /** The big keys seen that the move copies. */
+    List<BigKey> bigToCopy() {
+        return big.stream().filter(key -> !targets(key.key()).isEmpty()).toList();
+    }
+
+    /** The big keys seen that the move copies, or that have replicas after it. */
     List<BigKey> big() {
         return big;
     }
@@ -106,7 +134,7 @@ final class KeySample {
         String there = MovingKeys.server(target);
         return Math.round(keysTo(target) * smallBytes)
                 + big.stream()
-                        .filter(key -> moving.toServer(key.key()).equals(there))
+                        .filter(key -> targets(key.key()).contains(there))
                         .mapToLong(BigKey::bytes)
                         .sum();
     }

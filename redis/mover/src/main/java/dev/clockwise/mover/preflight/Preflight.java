@@ -36,19 +36,24 @@ import java.util.stream.Stream;
 /**
  * What a move will cost, and what stands against it.
  *
- * @param keys so many keys move
+ * @param keys so many keys move; a key counts once for each server that gains it
  * @param bytes they take about so much memory
  * @param sawAll whether every key was seen; else {@code keys} is an estimate, and there may be more big keys
- * @param bigKeys the big keys that move, the slowest first
+ * @param bigKeys the big keys whose writes may have to wait, the slowest first
+ * @param gains what each server gains, if it gains anything
  * @param findings the heaviest first
  */
-public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings) {
+public record Preflight(
+        long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Gain> gains, List<Finding> findings) {
+
+    /** A node gains so many keys, which take about so many bytes of memory. */
+    public record Gain(Node node, long keys, long bytes) {}
 
     /** A server that one of so many last versions names may hold leftovers of a move. */
     private static final int RECENT = 4;
 
     /**
-     * Asks the servers that are sources or targets, side by side.
+     * Asks the servers that are sources or targets, side by side. A node that is not in sync is not asked.
      *
      * @param present what the source serves
      * @param allKeys whether to look at every key in place of a sample
@@ -61,16 +66,41 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
             Topology after,
             boolean allKeys,
             UnaryOperator<NodeOptions> options) {
-        MovingKeys moving = MovingKeys.of(present.topology(), after);
-        Sides sides = Sides.of(moving);
-        Set<String> taking = sides.targets().stream().map(MovingKeys::server).collect(Collectors.toSet());
+        int replicas = Math.max(present.topology().replicas(), after.replicas());
+        if (present.storedReplicas() > 1 || replicas == 1) {
+            return ofReplication(source, present, after, allKeys, options);
+        }
+        return new Preflight(
+                0,
+                0,
+                false,
+                List.of(),
+                List.of(),
+                List.of(new Finding(
+                        Finding.Level.REFUSED,
+                        "copies",
+                        "replicas: " + replicas
+                                + " is set without replication, and this move would keep each key on one node: run clockwise move --replicas "
+                                + replicas + " to replicate, or --replicas 1 if no client keeps copies")));
+    }
+
+    /** Like {@link #of}, for a move that may begin replication. */
+    public static Preflight ofReplication(
+            TopologySource source,
+            Revision present,
+            Topology after,
+            boolean allKeys,
+            UnaryOperator<NodeOptions> options) {
+        MovingKeys moving =
+                MovingKeys.of(present.topology(), after).withCopies(present.storedReplicas(), after.replicas());
+        Sides sides = Sides.of(moving).inSyncBy(present);
         Map<String, Survey> surveys = new ConcurrentHashMap<>();
-        List<Finding> findings = new CopyOnWriteArrayList<>(ofDocuments(present, after));
+        List<Finding> findings = new CopyOnWriteArrayList<>(ofDocuments(present, moving));
         try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
             BlockingNodeClient.each(sides.all(), node -> {
                 String server = MovingKeys.server(node);
                 try (BlockingNodeClient client = new BlockingNodeClient(nodes, node, Long.MAX_VALUE)) {
-                    surveys.put(server, Survey.of(client, present, moving, taking.contains(server), allKeys));
+                    surveys.put(server, Survey.of(client, present, moving, sides, allKeys));
                 } catch (MoveException e) {
                     findings.add(noAnswer(node, String.valueOf(e.getMessage())));
                 }
@@ -82,36 +112,45 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
         // With a wrong address, other findings may only be its effects.
         if (surveys.size() < sides.all().size()
                 || findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
-            return new Preflight(0, 0, false, List.of(), List.of()).with(findings);
+            return new Preflight(0, 0, false, List.of(), List.of(), List.of()).with(findings);
         }
         Function<Node, Survey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<Survey> sources = sides.sources().stream().map(survey).toList();
         List<Survey> targets = sides.targets().stream().map(survey).toList();
         findings.addAll(new Checks(
                         present,
+                        moving,
                         sources,
                         targets,
                         node -> wasOurs(node, source, present),
                         () -> whyOnlyCopies(source, present, sides.targets(), options))
                 .run());
-        return cost(sources, sides.targets()).with(findings);
+        return cost(sources, sides.targets(), moving).with(findings);
     }
 
-    private static Preflight cost(List<Survey> giving, List<Node> targets) {
+    private static Preflight cost(List<Survey> giving, List<Node> targets, MovingKeys moving) {
         List<KeySample> samples = giving.stream().map(Survey::keys).toList();
-
+        List<Gain> gains = targets.stream()
+                .map(node -> new Gain(
+                        node,
+                        samples.stream()
+                                .mapToLong(sample -> sample.keysTo(node))
+                                .sum(),
+                        samples.stream()
+                                .mapToLong(sample -> sample.bytesTo(node))
+                                .sum()))
+                .filter(gain -> gain.keys() > 0)
+                .toList();
         return new Preflight(
-                samples.stream()
-                        .flatMapToLong(sample -> targets.stream().mapToLong(sample::keysTo))
-                        .sum(),
-                samples.stream()
-                        .flatMapToLong(sample -> targets.stream().mapToLong(sample::bytesTo))
-                        .sum(),
+                gains.stream().mapToLong(Gain::keys).sum(),
+                gains.stream().mapToLong(Gain::bytes).sum(),
                 samples.stream().allMatch(KeySample::isWhole),
                 samples.stream()
+                        .filter(sample -> !moving.isReplicated()) // a refill holds no key
                         .flatMap(sample -> sample.big().stream())
                         .sorted(Comparator.comparing(BigKey::copyTime).reversed())
                         .toList(),
+                gains,
                 List.of());
     }
 
@@ -125,16 +164,10 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 : new Finding(Finding.Level.REFUSED, "no-answer", problem);
     }
 
-    private static List<Finding> ofDocuments(Revision present, Topology after) {
+    private static List<Finding> ofDocuments(Revision present, MovingKeys moving) {
         List<Finding> findings = new ArrayList<>();
-        int replicas = Math.max(present.topology().replicas(), after.replicas());
-        if (replicas > 1) {
-            findings.add(
-                    new Finding(
-                            Finding.Level.REFUSED,
-                            "copies",
-                            "the topology has replicas: " + replicas
-                                    + ", and a move keeps each key on one node: if no client keeps copies, set replicas: 1 first"));
+        if (moving.isReplicated()) {
+            findings.addAll(ReplicaChecks.ofDocuments(present, moving.after().topology()));
         }
         if (present.state() != Revision.State.PLAIN) {
             findings.add(new Finding(
@@ -171,7 +204,9 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                     + ", and the order of BEFORE and AFTER");
         }
         Set<String> taking = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
-        return hold.flatMap(last -> lossSince(last, present, taking, options)).map(loss -> loss + rollback);
+        return hold.filter(last -> last.nextStoredReplicas() == 1)
+                .flatMap(last -> lossSince(last, present, taking, options))
+                .map(loss -> loss + rollback);
     }
 
     /** A mover raises the fence of a server before it copies keys there. */
@@ -204,7 +239,9 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
     private static Optional<String> lossSince(
             Revision last, Revision present, Set<String> taking, UnaryOperator<NodeOptions> options) {
         long hold = last.version();
-        Sides sides = Sides.of(MovingKeys.of(last.topology(), last.next().orElseThrow()));
+        Sides sides = Sides.of(MovingKeys.of(last.topology(), last.next().orElseThrow())
+                        .withCopies(last.storedReplicas(), 1))
+                .inSyncBy(last);
         try (Nodes nodes = Nodes.open(sides.all(), present.version(), options)) {
             boolean originalsLeft = present.version() == hold + 1
                     || sides.sources().stream()
@@ -245,6 +282,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 bytes,
                 sawAll,
                 bigKeys,
+                gains,
                 Stream.concat(findings.stream(), more.stream())
                         .sorted(Comparator.comparing(Finding::level)
                                 .thenComparing(Finding::name)
@@ -259,6 +297,7 @@ public record Preflight(long keys, long bytes, boolean sawAll, List<BigKey> bigK
                 bytes,
                 sawAll,
                 bigKeys,
+                gains,
                 findings.stream()
                         .filter(finding -> !(finding.level() == Finding.Level.RISK
                                 && finding.name().equals("persistence")))

@@ -2,6 +2,7 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.route.Notifications;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,21 +24,31 @@ record Rights(boolean known, List<String> missing, boolean maySave, boolean mayA
             TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
     private static final String TARGETS = ALL + ", MSET k v, RESTORE k 0 v";
 
-    static Rights of(BlockingNodeClient client, boolean takes) {
+    /** With the commands of {@code node.lua} and of a refill. Each holder takes copies. */
+    private static final String HOLDERS = TARGETS
+            + ", EVALSHA s 0, PERSIST k, HGET k f, HMGET k f, HGETALL k, HLEN k, HSET k f v, HINCRBY k f 1, SADD k m, SCARD k, SSCAN k 0";
+
+    static Rights of(BlockingNodeClient client, boolean takes, boolean replicated) {
         try {
             client.ask("MULTI");
         } catch (MoveException noTransactions) {
             return new Rights(false, List.of(), true, true);
         }
         Map<String, CompletableFuture<String>> answers = new LinkedHashMap<>();
-        for (String command : (takes ? TARGETS : ALL).split(",\\s", -1)) {
+        for (String command : (replicated ? HOLDERS : takes ? TARGETS : ALL).split(",\\s", -1)) {
             answers.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(client, command));
         }
         CompletableFuture<String> save = queue(client, "BGSAVE");
         CompletableFuture<String> announce = queue(client, "PUBLISH " + Notifications.SWITCH_CHANNEL + " 0");
         CompletableFuture<String> listen = queue(client, "SUBSCRIBE " + Notifications.SWITCH_CHANNEL);
+        CompletableFuture<String> state = replicated
+                ? queue(client, "UNLINK " + String.join(" ", ReservedKeys.ALL))
+                : CompletableFuture.completedFuture("");
         client.ask("DISCARD");
         answers.values().removeIf(answer -> !answer.join().matches(".*(no permissions to run|unknown command).*"));
+        if (state.join().contains("no permissions to access")) {
+            answers.put("the keys " + ReservedKeys.REPLICATION + "*", state);
+        }
         return new Rights(
                 true, List.copyOf(answers.keySet()), isAllowed(save), isAllowed(announce) && isAllowed(listen));
     }

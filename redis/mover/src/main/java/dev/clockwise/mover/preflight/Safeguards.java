@@ -22,12 +22,15 @@ final class Safeguards {
 
     private Safeguards() {}
 
-    static List<Finding> check(List<Survey> sources, List<Survey> targets) {
+    static List<Finding> check(List<Survey> sources, List<Survey> targets, boolean replicated) {
         Safeguards checks = new Safeguards();
         Stream.concat(sources.stream(), targets.stream()).distinct().forEach(server -> {
-            checks.unknowns(server);
+            checks.unknowns(server, replicated);
             checks.notifications(server);
         });
+        if (replicated) { // such a move saves nothing, and ReplicaChecks judges the routers
+            return checks.findings;
+        }
         if (sources.stream().anyMatch(Survey::maySave)) {
             targets.forEach(checks::snapshot);
         }
@@ -36,11 +39,11 @@ final class Safeguards {
         return checks.findings;
     }
 
-    private void unknowns(Survey server) {
+    private void unknowns(Survey server, boolean replicated) {
         if (!server.rights().known()) {
             unchecked(server + " refuses MULTI, so its rights are unknown: allow +multi +discard");
         }
-        if (server.saves() == null) {
+        if (server.saves() == null && !replicated) {
             unchecked(
                     server
                             + " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get; for a cache add --no-save, or a snapshot may bring old values back");

@@ -1,6 +1,7 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /** Finds a source or target that is also the server of another address. It compares run ids, with every node. */
 final class SharedServers {
@@ -22,7 +22,9 @@ final class SharedServers {
 
     static List<Finding> check(Nodes nodes, MovingKeys moving, Collection<Survey> surveys) {
         Map<String, Node> others = new TreeMap<>();
-        Stream.of(moving.before(), moving.after())
+        // With replicas all nodes take part, but for those that are not in sync. These may be dead.
+        List<Placement> sides = moving.isReplicated() ? List.of() : List.of(moving.before(), moving.after());
+        sides.stream()
                 .flatMap(placement -> placement.topology().nodes().stream())
                 .filter(Node::isActive)
                 .forEach(node -> others.putIfAbsent(MovingKeys.server(node), node));

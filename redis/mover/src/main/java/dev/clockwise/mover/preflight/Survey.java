@@ -5,8 +5,10 @@ import dev.clockwise.inspect.Routers;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.mover.copy.Sides;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields those of {@code INFO}
  * @param saves whether it writes its keys to disk; null if it does not report
+ * @param dumpFormat the version of its {@code DUMP} format; 0 if it is unknown, or the keys have no replicas
  * @param rights the commands of a move that it refuses
  * @param strangers the addresses of clients that use keys and are no routers
  */
@@ -25,6 +28,7 @@ record Survey(
         Node node,
         Map<String, String> fields,
         @Nullable Boolean saves,
+        int dumpFormat,
         Rights rights,
         List<Routers.Seen> routers,
         List<String> strangers,
@@ -35,10 +39,12 @@ record Survey(
     private static final Pattern OURS = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
     private static final Pattern NO_KEYS = Pattern.compile(BlockingNodeClient.NO_KEYS);
 
-    static Survey of(BlockingNodeClient visit, Revision present, MovingKeys moving, boolean takes, boolean allKeys) {
+    static Survey of(BlockingNodeClient visit, Revision present, MovingKeys moving, Sides sides, boolean allKeys) {
+        boolean takes =
+                sides.targets().stream().map(MovingKeys::server).anyMatch(MovingKeys.server(visit.node())::equals);
         Map<String, String> fields = visit.await("INFO", visit.line().fields("default"));
-        Rights rights = Rights.of(visit, takes);
-        KeySample keys = new KeySample(visit, moving, number(fields, "db0"));
+        Rights rights = Rights.of(visit, takes, moving.isReplicated());
+        KeySample keys = new KeySample(visit, moving, sides, number(fields, "db0"));
         String clients = "";
         if (rights.missing().isEmpty() && number(fields, "cluster_enabled") == 0) {
             clients = visit.clients();
@@ -48,6 +54,7 @@ record Survey(
                 visit.node(),
                 fields,
                 saves(visit, fields),
+                moving.isReplicated() ? dumpFormat(visit) : 0,
                 rights,
                 List.copyOf(Routers.in(clients, visit.node(), present).values()),
                 strangers(clients),
@@ -60,6 +67,17 @@ record Survey(
                     || visit.ask("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
         } catch (MoveException managedServer) {
             return null;
+        }
+    }
+
+    /** This payload needs no key. It ends with two bytes of version and eight of checksum. */
+    private static int dumpFormat(BlockingNodeClient visit) {
+        try {
+            byte[] bytes = visit.ask("FUNCTION", "DUMP") instanceof Value.Text payload ? payload.bytes() : new byte[0];
+            int at = bytes.length - 10;
+            return at < 0 ? 0 : Byte.toUnsignedInt(bytes[at]) | (Byte.toUnsignedInt(bytes[at + 1]) << 8);
+        } catch (MoveException oldOrManagedServer) {
+            return 0;
         }
     }
 

@@ -173,7 +173,7 @@ class AuditTest {
     }
 
     private void showPlate(String serves, long standInMillis) {
-        ask("CLIENT SETNAME " + new Presence("router/0123abcd", serves, 1, standInMillis, "", null).name());
+        ask("CLIENT SETNAME " + new Presence("router/0123abcd", serves, 1, standInMillis, "", null, true).name());
     }
 
     private static Audit walk(Topology topology) {

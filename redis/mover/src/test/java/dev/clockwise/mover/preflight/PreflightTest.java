@@ -7,6 +7,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Sides;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.FreePorts;
@@ -307,11 +308,12 @@ class PreflightTest {
         Node heir = old.withAddress("to:1");
         MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(heir));
         try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
-            KeySample none = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, 0);
+            KeySample none = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Sides.of(moving), 0);
             assertThat(new Checks(
                                     Revision.of(Topology.of(old)),
-                                    List.of(survey(old, from, none)),
-                                    List.of(survey(heir, to, none)),
+                                    moving,
+                                    List.of(survey(old, from, 0, none)),
+                                    List.of(survey(heir, to, 0, none)),
                                     node -> true,
                                     Optional::empty)
                             .run().stream()
@@ -323,13 +325,35 @@ class PreflightTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "7.0.15, 10, 7.0.1, 10, ''",
+        "7.0.15, 10, 7.2.0, 11, REFUSED",
+        "6.2.11, 0, 6.2.1, 0, ''",
+        "6.2.11, 0, 7.0.1, 10, RISK"
+    })
+    void replicasNeedOneDumpFormat(String one, int format, String other, int otherFormat, String levels) {
+        Node a = Node.of("a").withAddress("a:1");
+        Node b = Node.of("b").withAddress("b:1");
+        MovingKeys moving = MovingKeys.of(Topology.of(a, b), Topology.of(a, b)).withCopies(1, 2);
+        try (Nodes nodes = Nodes.open(List.of(), 1, options -> options)) {
+            KeySample none = new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Sides.of(moving), 0);
+            List<Survey> all = List.of(survey(a, one, format, none), survey(b, other, otherFormat, none));
+            assertThat(ReplicaChecks.ofServers(moving, all, all).stream()
+                            .map(finding -> finding.level().name())
+                            .collect(Collectors.joining()))
+                    .isEqualTo(levels);
+        }
+    }
+
     /** The version of Valkey follows a slash. */
-    private static Survey survey(Node node, String version, KeySample keys) {
+    private static Survey survey(Node node, String version, int format, KeySample keys) {
         Map<String, String> fields =
                 new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));
         if (version.contains("/")) {
             fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
         }
-        return new Survey(node, fields, null, new Rights(true, List.of(), true, true), List.of(), List.of(), keys);
+        return new Survey(
+                node, fields, null, format, new Rights(true, List.of(), true, true), List.of(), List.of(), keys);
     }
 }

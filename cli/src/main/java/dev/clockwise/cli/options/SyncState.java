@@ -1,0 +1,84 @@
+package dev.clockwise.cli.options;
+
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Wording;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The replication section of a topology, in the words and the JSON that all verbs share. Stateless. */
+public final class SyncState {
+
+    /** What is wrong with a document whose section describes another topology. */
+    public static final String MISFIT =
+            "the replication section describes other nodes, weights, zones or replicas, so routers refuse this document";
+
+    /** What to do about that. */
+    public static final String MISFIT_REMEDY = "undo the edit, and make the change with clockwise move";
+
+    private SyncState() {}
+
+    /** One sentence: on how many nodes a key is stored, and how many nodes are in sync. */
+    public static String summary(Revision revision) {
+        return revision.replication()
+                .map(section -> section.replicas() == 1
+                        ? "Replication begins with the move that is under way."
+                        : "Each key is stored on " + Wording.plural(section.tolerated() + 1L, "node") + ". In sync: "
+                                + (section.members().size()
+                                        - section.notInSync().size()) + " of "
+                                + Wording.plural(section.members().size(), "node") + ".")
+                .orElse("Each key is stored on 1 node, without replication.");
+    }
+
+    /** Such as {@code out-of-sync since version 7, needs hinted handoff}. */
+    public static String of(Member member) {
+        String state = member.state().word() + (member.isJoining() ? ", not in sync" : "") + " since version "
+                + member.since();
+        return state
+                + switch (member.missing()) {
+                    case NOTHING -> "";
+                    case HINTED -> ", needs hinted handoff";
+                    case UNKNOWN -> ", needs a full refill";
+                    case ALL -> ", came back empty and needs a full refill";
+                };
+    }
+
+    /** A line for each node whose state or incarnation differs between two versions. */
+    public static List<String> changes(Revision before, Revision after) {
+        List<String> lines = new ArrayList<>();
+        for (Member now : after.replication().map(Replication::members).orElse(List.of())) {
+            before.replication()
+                    .flatMap(section -> section.member(now.id()))
+                    .filter(was -> !was.equals(now))
+                    .ifPresent(was -> lines.add((was.isInSync() && now.state() == Member.State.OUT_OF_SYNC
+                                    ? "failover: "
+                                    : "")
+                            + Wording.cut(now.id(), 60)
+                            + (was.incarnation().equals(now.incarnation()) ? " is " : " has a new incarnation, and is ")
+                            + of(now)));
+        }
+        return lines;
+    }
+
+    /** Writes the field {@code replication}. It is null without a section. */
+    public static void write(Revision revision, Json json) {
+        revision.replication()
+                .ifPresentOrElse(
+                        section -> json.object(
+                                "replication",
+                                () -> json.number("replicas", section.replicas())
+                                        .flag("fits", revision.replicationFits())
+                                        .array("members", section.members(), member -> write(member, json))),
+                        () -> json.nothing("replication"));
+    }
+
+    /** Writes a member as an element of an array. */
+    public static void write(Member member, Json json) {
+        json.object(() -> json.text("id", member.id())
+                .text("state", member.state().word())
+                .number("since", member.since())
+                .text("missing", member.missing().word()));
+    }
+}

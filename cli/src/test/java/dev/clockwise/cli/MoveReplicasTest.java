@@ -1,0 +1,226 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.Presence;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.move.Step;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The verb {@code move} with replication, on real servers. */
+@Timeout(180)
+class MoveReplicasTest {
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static List<String> findings(CommandRun run) {
+        return run.json()
+                .at("/preflight/findings")
+                .valueStream()
+                .map(each ->
+                        each.get("level").asString() + " " + each.get("name").asString())
+                .toList();
+    }
+
+    @Test
+    void replicationBeginsOnlyWithTheFlagAndIsChangedAndEnded() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 3, 2)) {
+            assertThat(site.run(2, "move --yes --weight a=2").text())
+                    .contains("refused (copies)", "clockwise move --replicas 2");
+            JsonNode dry = site.run(1, "move --replicas 2 --json").json();
+            assertThat(dry.at("/preflight/keys").asInt()).isEqualTo(ReplicatedSite.KEYS);
+            assertThat(dry.at("/preflight/gains")).hasSize(3);
+            assertThat(dry.at("/plan/copies/created/share").asDouble()).isEqualTo(1);
+            site.assertCopies(1);
+
+            assertThat(site.run(0, "move --replicas 2 --yes").text())
+                    .contains(
+                            "From 1 to 2 copies",
+                            "GAINS KEYS",
+                            "Copied 200 keys",
+                            "stored on 2 nodes. In sync: 3 of 3 nodes.");
+            site.assertCopies(2);
+            assertThat(site.run(0, "move --replicas 2 --yes").text()).startsWith("Nothing to move.");
+
+            site.run(0, "move --yes --replicas 3 --add d --address d=" + site.start("d"));
+            site.assertCopies(3);
+            site.run(0, "move --yes --reverse");
+            site.assertCopies(2);
+
+            assertThat(site.run(0, "move --yes --replicas 1").text())
+                    .contains("without replication", "--reverse --replicas 2");
+            site.assertCopies(1);
+            assertThat(site.revision().replication()).isEmpty();
+            assertThat(site.run(2, "move --yes --reverse").text()).contains("clockwise move --replicas 2");
+            assertThat(site.run(0, "topology history").text())
+                    .contains("routers store 2 copies", "replication has ended");
+        }
+    }
+
+    @Test
+    void aDocumentThatLeavesOutTheReplicasDoesNotEndThem() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 3, 2)) {
+            site.run(0, "move --replicas 2 --yes");
+            Revision present = site.revision();
+            Path next = Files.writeString(
+                    folder.resolve("next.yaml"),
+                    TopologyDocument.write(
+                            Revision.of(
+                                    present.version() + 1,
+                                    present.topology().minus("c").withReplicas(1)),
+                            DocumentFormat.YAML));
+            String move = "move --yes " + site.file + " " + next;
+
+            assertThat(CommandRun.expecting(2, move).err()).contains("add --replicas 2 to keep that");
+            CommandRun.expecting(0, move + " --replicas 2");
+
+            site.assertCopies(2);
+            assertThat(site.revision().topology().nodes()).hasSize(2);
+        }
+    }
+
+    @Test
+    void theWayBackFromTheFirstMoveEndsReplication() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 2, 2)) {
+            site.run(0, "move --replicas 2 --yes");
+            site.run(0, "move --reverse --yes");
+            site.assertCopies(1);
+        }
+    }
+
+    @Test
+    void replicasWithoutReplicationCanBeLowered() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 2, 2)) {
+            site.run(0, "move --replicas 1 --yes");
+            assertThat(site.revision().topology().replicas()).isEqualTo(1);
+            site.assertCopies(1);
+        }
+    }
+
+    @Test
+    void aKilledMoveIsCancelledOrRunAgain() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 3, 1)) {
+            kill(site, "--replicas 2", Step.HOLD, topology -> topology.withReplicas(2));
+            site.run(0, "move --cancel");
+            site.assertCopies(1);
+
+            kill(site, "--replicas 2", Step.HOLD, topology -> topology.withReplicas(2));
+            assertThat(site.run(0, "move --replicas 2 --yes").text()).contains("under-way");
+            site.assertCopies(2);
+
+            kill(site, "--remove c", Step.REMOVE, topology -> topology.minus("c"));
+            assertThat(site.run(0, "move --remove c --yes").err()).contains("has switched already");
+            site.assertCopies(2);
+        }
+    }
+
+    /** The mover does not catch an error, so it leaves all as it is. */
+    private static void kill(ReplicatedSite site, String change, Step last, UnaryOperator<Topology> after) {
+        Progress dying = new Progress() {
+            @Override
+            public void step(Step step) {
+                if (step == last) {
+                    throw new AssertionError("killed");
+                }
+            }
+        };
+        try (TopologySource source = TopologySource.open(site.file);
+                Mover mover = Mover.open(
+                        source, MoveOptions.of("clockwise move " + change).withProgress(dying))) {
+            Topology before = source.current().topology();
+            assertThatThrownBy(() -> mover.replicate(before, after.apply(before)))
+                    .hasMessage("killed");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void deadNodesAreReplacedAndRemovedWithoutBeingAsked() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 4, 1)) {
+            site.startRouter();
+            assertThat(findings(site.run(0, "move --replicas 2 --yes --json"))).containsOnly("warning memory");
+            failOver(site, "b");
+            assertThat(findings(site.run(2, "move --replicas 1 --yes --json"))).contains("refused not-in-sync");
+            assertThat(findings(site.run(0, "move --weight a=2 --yes --json")))
+                    .containsOnly("warning memory", "warning not-in-sync");
+
+            assertThat(findings(site.run(0, "move --yes --json --replace b=" + site.start("b"))))
+                    .containsOnly("warning memory");
+            site.assertCopies(2);
+            failOver(site, "c");
+            site.run(0, "move --yes --remove c");
+
+            site.assertCopies(2);
+            assertThat(site.run(0, "topology history").text()).contains("failover: b is out-of-sync", "failover: c is");
+        }
+    }
+
+    private static void failOver(ReplicatedSite site, String id) {
+        site.kill(id);
+        await().atMost(Duration.ofSeconds(60))
+                .until(() ->
+                        !site.revision().replication().orElseThrow().notInSync().isEmpty());
+    }
+
+    @Test
+    void thePreflightKnowsWhatReplicationNeeds() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1);
+                TestClient router = site.connect("a")) {
+            site.at(site.holders("large").get(0), "SETRANGE large 2000000 x");
+            site.at("b", "CONFIG SET maxmemory-policy allkeys-lru");
+            Revision before = site.revision();
+            String role =
+                    Presence.role(before.topology(), before.topology().nodes().get(0));
+            router.ask("CLIENT SETNAME "
+                    + new Presence("old/0123abcd", role, before.version(), 0, "", false, false).name());
+
+            CommandRun run = site.run(2, "move --replicas 3 --zone a=east,b=east --yes --json");
+
+            assertThat(findings(run))
+                    .contains(
+                            "refused routers",
+                            "risk copies",
+                            "risk large-keys",
+                            "risk store",
+                            "warning eviction",
+                            "warning zones");
+            assertThat(run.text()).contains("older release", "split large (string, 1.9 MiB)");
+            site.at("a", "ACL SETUSER default -hincrby -sscan");
+            assertThat(site.run(2, "move --replicas 2").text()).contains("forbids HINCRBY, SSCAN");
+            site.at("a", "ACL SETUSER default +@all resetkeys ~k* ~clockwise:fence");
+            assertThat(site.run(2, "move --replicas 2").text()).contains("forbids the keys clockwise:replication*");
+            assertThat(site.revision()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void badInputGetsOneLine() throws Exception {
+        Path file = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a }]\n");
+        for (String bad : List.of("0", "65", "two", "2 --cancel")) {
+            assertThat(CommandRun.expecting(2, "move -t " + file + " --replicas " + bad)
+                            .err())
+                    .contains("--replicas")
+                    .hasLineCount(1);
+        }
+    }
+}
