@@ -88,7 +88,8 @@ final class Recovery {
         double restarted = 0;
         double outdated = 0;
         double gone = 0;
-        for (int i = 0; i < SAMPLE && joining.section().isRecovering(); i++) {
+        int sample = joining.section().isRecovering() ? SAMPLE : 0;
+        for (int i = 0; i < sample; i++) {
             Member best = set.load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
                     .source()
                     .member();

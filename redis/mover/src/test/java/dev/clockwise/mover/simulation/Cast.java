@@ -12,6 +12,7 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.Admission;
@@ -23,11 +24,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** All who take part in one run. */
 final class Cast {
-    static final List<String> HOSTS = List.of("a", "b", "c");
+    static final List<String> HOSTS = List.of("a", "b", "c", "d", "e");
 
     /** A router, and its entry point for clients in each of its loops. */
     record RunningRouter(Program program, Fleet fleet, List<RedisCommands> doors) {}
@@ -35,7 +35,7 @@ final class Cast {
     record RunningMover(Program program, Mover mover) {}
 
     final World world;
-    final Sabotage sabotage;
+    final Tampering sabotage;
     final Cues cues;
     final ModelStore store;
     final Traffic traffic;
@@ -44,15 +44,19 @@ final class Cast {
     final List<RunningMover> movers = new ArrayList<>();
     final List<Outcome> outcomes = new ArrayList<>();
 
+    /** The options of the routers that start from now on. */
+    ReplicationOptions replication = ReplicationOptions.DEFAULT;
+
     private int programs;
 
-    Cast(World world, Topology first, @Nullable Rule without) {
+    Cast(World world, int serverCount, Topology first, Traffic.Promise promise, Function<Cast, Tampering> tampering) {
         this.world = world;
-        this.sabotage = new Sabotage(this, without);
+        this.sabotage = tampering.apply(this);
         this.cues = new Cues(world);
         this.store = new ModelStore(world, sabotage, first);
-        this.servers = HOSTS.stream().map(host -> new ModelServer(world, host)).toList();
-        this.traffic = new Traffic(world, routers, sabotage);
+        this.servers = HOSTS.stream().limit(serverCount).map(host -> new ModelServer(world, host)).toList();
+        this.traffic = new Traffic(world, routers, sabotage, store, promise);
+        store.observers.add(entry -> cues.publishing(entry.revision()));
     }
 
     ModelServer server(String host) {
@@ -72,7 +76,7 @@ final class Cast {
     void startRouter(Revision known) {
         Program program = new Program(this, "router" + ++programs, 1 + world.below(2), known);
         world.report("#", program, "starts with version", known.version());
-        FleetOptions options = FleetOptions.of(program.named(NodeOptions.of("router")));
+        FleetOptions options = FleetOptions.of(program.named(NodeOptions.of("router"))).withReplication(replication);
         RedisRouter router = new RedisRouter(program.source, program, options, FailurePolicy.STAND_IN_LIFE);
         RunningRouter running = new RunningRouter(
                 program,
@@ -99,7 +103,7 @@ final class Cast {
         startMover("remover", Mover::cancel);
     }
 
-    private void startMover(String kind, Function<Mover, Outcome> work) {
+    void startMover(String kind, Function<Mover, Outcome> work) {
         Program program = new Program(this, kind + ++programs, 1, store.newest());
         program.step = Step.BEGIN;
         // Only a forced move shuts out a router, which is what most rules are for.

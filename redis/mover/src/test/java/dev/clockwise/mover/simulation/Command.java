@@ -1,6 +1,7 @@
 package dev.clockwise.mover.simulation;
 
 import dev.clockwise.router.fence.Fence;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -8,6 +9,7 @@ import java.util.Set;
 record Command(List<String> words) {
     static final String RAISE_FENCE = "-- clockwise:fence";
     static final String READ_KEYS = "-- clockwise:read";
+    static final String NODE_SCRIPT = "-- clockwise:replication";
 
     private static final Set<String> WRITES = Set.of("SET", "MSET", "APPEND", "RPUSH", "RESTORE", "DEL", "UNLINK");
 
@@ -15,6 +17,7 @@ record Command(List<String> words) {
     String name() {
         return switch (word(0)) {
             case "EVAL" -> word(1).substring(0, word(1).indexOf('\n'));
+            case "EVALSHA" -> NODE_SCRIPT;
             case "CLIENT" -> "CLIENT " + word(1);
             default -> word(0);
         };
@@ -22,6 +25,18 @@ record Command(List<String> words) {
 
     boolean is(String name) {
         return name().equals(name);
+    }
+
+    /** Whether it is this step of {@link ModelScript}. */
+    boolean isStep(String step) {
+        return is(NODE_SCRIPT) && word(ModelScript.STEP).equals(step);
+    }
+
+    /** The same command with one other word. */
+    Command with(int index, String word) {
+        List<String> changed = new ArrayList<>(words);
+        changed.set(index, word);
+        return new Command(changed);
     }
 
     boolean isWrite() {
@@ -50,6 +65,9 @@ record Command(List<String> words) {
 
     @Override
     public String toString() {
+        if (is(NODE_SCRIPT)) {
+            return String.join(" ", from(ModelScript.STEP)).replaceFirst(" 0+(?=\\d)", " version ");
+        }
         return word(0).equals("EVAL") ? "EVAL " + name() + " " + String.join(" ", from(3)) : String.join(" ", words);
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.mover.simulation;
 
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -15,9 +16,12 @@ final class Cues {
 
     private record AtCommand(BiPredicate<Wire, Command> meant, Consumer<Wire> work) {}
 
+    private record AtPublish(Predicate<Revision> meant, Runnable work) {}
+
     private final World world;
     private final List<AtStep> atSteps = new ArrayList<>();
     private final List<AtCommand> atCommands = new ArrayList<>();
+    private final List<AtPublish> atPublishes = new ArrayList<>();
     private final List<Gate> gates = new ArrayList<>();
 
     Cues(World world) {
@@ -32,6 +36,15 @@ final class Cues {
     /** Runs once, just before such a command leaves. */
     void before(BiPredicate<Wire, Command> meant, Consumer<Wire> work) {
         atCommands.add(new AtCommand(meant, work));
+    }
+
+    /** Runs once, when the store has such a document and no program knows it yet. */
+    void published(Predicate<Revision> meant, Runnable work) {
+        atPublishes.add(new AtPublish(meant, work));
+    }
+
+    void publishing(Revision revision) {
+        take(atPublishes, cue -> cue.meant().test(revision)).forEach(cue -> cue.work().run());
     }
 
     void stepping(Program mover) {
@@ -65,9 +78,15 @@ final class Cues {
         return after(LONGEST);
     }
 
-    private Gate after(long nanos) {
+    /** It opens at the end of the round, unless somebody opens it before. */
+    Gate gate() {
         Gate gate = new Gate();
         gates.add(gate);
+        return gate;
+    }
+
+    private Gate after(long nanos) {
+        Gate gate = gate();
         world.after(nanos, gate::open);
         return gate;
     }
@@ -79,5 +98,6 @@ final class Cues {
         }
         atSteps.clear();
         atCommands.clear();
+        atPublishes.clear();
     }
 }

@@ -17,6 +17,7 @@ final class Faults {
     private final World world;
     private final Cues cues;
     private final Traffic traffic;
+    private final Disturbances disturb;
     private final Topology before;
     private final Topology target;
 
@@ -25,6 +26,7 @@ final class Faults {
         this.world = cast.world;
         this.cues = cast.cues;
         this.traffic = cast.traffic;
+        this.disturb = new Disturbances(cast);
         this.before = cast.store.newest().topology();
         this.target = target;
     }
@@ -61,36 +63,36 @@ final class Faults {
 
     private Consumer<Program> anyFault() {
         return world.oneOf(List.<Consumer<Program>>of(
-                mover -> anyProgram(mover).stallUntil(aWhile()),
-                mover -> deafen(anyProgram(mover), aWhile()),
-                mover -> cutFromStore(anyProgram(mover), aWhile()),
-                mover -> someWires(mover).forEach(Wire::cut),
-                mover -> someWires(mover).forEach(wire -> delayRequests(wire, aWhile())),
-                mover -> someWires(mover).forEach(wire -> delayReplies(wire, aWhile())),
-                mover -> acceptLate(anyProgram(mover), aWhile()),
-                mover -> restartRouter(),
+                mover -> disturb.anyProgram(mover).stallUntil(disturb.aWhile()),
+                mover -> disturb.deafen(disturb.anyProgram(mover), disturb.aWhile()),
+                mover -> disturb.cutFromStore(disturb.anyProgram(mover), disturb.aWhile()),
+                mover -> disturb.someWires(mover).forEach(Wire::cut),
+                mover -> disturb.someWires(mover).forEach(wire -> disturb.delayRequests(wire, disturb.aWhile())),
+                mover -> disturb.someWires(mover).forEach(wire -> disturb.delayReplies(wire, disturb.aWhile())),
+                mover -> disturb.acceptLate(disturb.anyProgram(mover), disturb.aWhile()),
+                mover -> disturb.restartRouter(),
                 mover -> world.oneOf(cast.servers).restart(),
                 mover -> world.oneOf(cast.servers).loseFence(),
-                mover -> stall(world.oneOf(cast.servers), aWhile()),
+                mover -> disturb.stall(world.oneOf(cast.servers), disturb.aWhile()),
                 mover -> traffic.flush(),
                 mover -> cast.move(world.oneOf(List.of(before, target, Run.anyTopology(world)))),
                 mover -> cast.cancel(),
-                mover -> pressControlC(),
-                this::loseNextConfirmation,
+                mover -> disturb.pressControlC(),
+                disturb::loseNextConfirmation,
                 Program::kill));
     }
 
     /** A router misses the hold and the switch, and goes on serving. */
     void deafRouter() {
-        cues.at(oneOf(Step.BEGIN, Step.HOLD, Step.HOLD), mover -> deafen(anyRouter(), cues.untilTheEnd()));
+        cues.at(oneOf(Step.BEGIN, Step.HOLD, Step.HOLD), mover -> disturb.deafen(disturb.anyRouter(), cues.untilTheEnd()));
     }
 
     /** A router sleeps through the switch. When it wakes, the fences are gone or old. */
     void forgottenFence() {
         cues.at(Step.HOLD, mover -> {
-            Program router = anyRouter();
+            Program router = disturb.anyRouter();
             Gate wake = cues.untilTheEnd();
-            deafen(router, cues.untilTheEnd());
+            disturb.deafen(router, cues.untilTheEnd());
             router.stallUntil(wake);
             mover.end.then(() -> {
                 cast.servers.forEach(world.chance(65) ? ModelServer::restart : ModelServer::loseFence);
@@ -102,8 +104,8 @@ final class Faults {
     /** A router that has missed the hold connects anew, just when the fence rises. */
     void greetingInTheSeal() {
         cues.at(Step.HOLD, mover -> {
-            Program router = anyRouter();
-            deafen(router, cues.untilTheEnd());
+            Program router = disturb.anyRouter();
+            disturb.deafen(router, cues.untilTheEnd());
             cues.before((wire, command) -> wire.program == mover && command.is(Command.RAISE_FENCE), first -> {
                 Gate late = cues.millis(2, 15);
                 mover.wires.forEach(wire -> wire.up.holdUntil(late));
@@ -119,7 +121,7 @@ final class Faults {
                     world.oneOf(STEPS),
                     mover -> cues.before((wire, command) -> !wire.program.isMover() && command.isWrite(), wire -> {
                         if (world.chance(40)) {
-                            delayRequests(wire, aWhile());
+                            disturb.delayRequests(wire, disturb.aWhile());
                         }
                         wire.cut();
                     }));
@@ -135,7 +137,7 @@ final class Faults {
             mover.stallUntil(cues.millis(30, 40));
             cues.before(
                     (wire, command) -> command.is("FLUSHALL") && targets.contains(wire.server),
-                    wire -> delayRequests(wire, cues.until(world.chance(60) ? Step.HOLD : Step.SWITCH)));
+                    wire -> disturb.delayRequests(wire, cues.until(world.chance(60) ? Step.HOLD : Step.SWITCH)));
             traffic.flush();
             cues.millis(10, 20).then(traffic::writeAll);
         });
@@ -145,12 +147,12 @@ final class Faults {
     void lateNames() {
         if (world.chance(50)) {
             cues.before((wire, command) -> command.is(Command.READ_KEYS), wire -> {
-                delayReplies(wire, cues.millis(15, 30));
+                disturb.delayReplies(wire, cues.millis(15, 30));
                 cues.millis(6, 10).then(traffic::writeAll);
             });
         } else {
             cues.at(Step.HOLD, mover -> {
-                trackingWires(mover).forEach(wire -> delayReplies(wire, cues.millis(20, 600)));
+                trackingWires(mover).forEach(wire -> disturb.delayReplies(wire, cues.millis(20, 600)));
                 traffic.writeAll();
             });
         }
@@ -174,7 +176,7 @@ final class Faults {
     /** A write of a mover hangs until the next attempt is nearly over. That attempt is its own, or another mover's. */
     void lateCopy() {
         cues.before((wire, command) -> wire.program.isMover() && command.isWrite(), wire -> {
-            delayRequests(wire, cues.until(Step.SWITCH, Step.REMOVE));
+            disturb.delayRequests(wire, cues.until(Step.SWITCH, Step.REMOVE));
             traffic.writeAll();
             if (world.chance(50)) {
                 cast.move(target);
@@ -187,12 +189,12 @@ final class Faults {
     /** A mover sleeps while another takes over. Then it goes on as if it were alone. */
     void overtakenMover() {
         cues.at(oneOf(Step.CLEAN, Step.COPY, Step.COPY), old -> {
-            deafen(old, cues.untilTheEnd());
+            disturb.deafen(old, cues.untilTheEnd());
             old.stallUntil(cues.until(Step.COMPARE));
             cast.move(target);
             cues.at(Step.COMPARE, successor -> successor.stallUntil(cues.millis(20, 50)));
             cues.before((wire, command) -> wire.program == old && command.isWrite(), wire -> {
-                delayRequests(wire, cues.until(Step.SWITCH, Step.REMOVE));
+                disturb.delayRequests(wire, cues.until(Step.SWITCH, Step.REMOVE));
                 traffic.writeAll();
             });
         });
@@ -214,92 +216,18 @@ final class Faults {
     /** An operator cancels the move and removes the copies, while the mover sleeps in the hold. */
     void cancel() {
         cues.at(oneOf(Step.SEAL, Step.SWITCH), mover -> {
-            deafen(mover, cues.untilTheEnd());
+            disturb.deafen(mover, cues.untilTheEnd());
             mover.stallUntil(cues.millis(10, 150));
             cast.cancel();
         });
     }
 
     void unclearPublish() {
-        cues.at(oneOf(Step.BEGIN, Step.HOLD, Step.SWITCH, Step.SWITCH, Step.SWITCH), this::loseNextConfirmation);
-    }
-
-    /** The store gets the publish at once, or when the mover has given up. */
-    private void loseNextConfirmation(Program mover) {
-        world.report("!", mover, "will not know what became of its publish");
-        if (world.chance(60)) {
-            mover.source.confirmations = cues.millis(2001, 2200);
-        } else {
-            mover.source.proposals = cues.millis(1995, 2015);
-        }
-        cues.millis(20, 1000).then(traffic::writeAll);
-    }
-
-    private void deafen(Program program, Gate end) {
-        world.report("!", program, "gets no news from the store");
-        program.source.news = end;
-    }
-
-    private void cutFromStore(Program program, Gate end) {
-        world.report("!", program, "is cut off from the store");
-        program.source.news = end;
-        program.source.reads = end;
-        program.source.proposals = end;
-    }
-
-    private void delayRequests(Wire wire, Gate end) {
-        world.report("!", wire, "carries requests late");
-        wire.up.holdUntil(end);
-    }
-
-    private void delayReplies(Wire wire, Gate end) {
-        world.report("!", wire, "carries replies late");
-        wire.down.holdUntil(end);
-    }
-
-    private void acceptLate(Program program, Gate end) {
-        world.report("!", program, "has its connections accepted late");
-        program.accepting = end;
-        program.wires.forEach(Wire::cut);
-    }
-
-    private void stall(ModelServer server, Gate end) {
-        server.sessions.forEach(session -> delayRequests(session.wire, end));
-    }
-
-    private void restartRouter() {
-        anyRouter().kill();
-        cast.startRouter(cast.store.anyRevision());
-        if (world.chance(50)) {
-            deafen(cast.routers.get(cast.routers.size() - 1).program(), aWhile());
-        }
-    }
-
-    private void pressControlC() {
-        world.report("!", "Ctrl-C");
-        cast.movers.forEach(running -> running.mover().stop());
-    }
-
-    private Gate aWhile() {
-        Gate end = world.chance(50) ? cues.millis(1, 7000) : cues.until(Step.values());
-        end.then(traffic::burst);
-        return end;
+        cues.at(oneOf(Step.BEGIN, Step.HOLD, Step.SWITCH, Step.SWITCH, Step.SWITCH), disturb::loseNextConfirmation);
     }
 
     private Step oneOf(Step... steps) {
         return world.oneOf(List.of(steps));
-    }
-
-    private Program anyRouter() {
-        return world.oneOf(cast.routers).program();
-    }
-
-    private Program anyProgram(Program mover) {
-        return world.chance(30) ? mover : anyRouter();
-    }
-
-    private Stream<Wire> someWires(Program mover) {
-        return anyProgram(mover).wires.stream().filter(wire -> world.chance(50));
     }
 
     private static Stream<Wire> trackingWires(Program mover) {

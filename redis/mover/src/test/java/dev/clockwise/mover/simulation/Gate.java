@@ -25,6 +25,15 @@ final class Gate {
         }
     }
 
+    /** Lets sequential code wait until it opens. Returns false if the time was over first. */
+    boolean await(World world, long nanos) {
+        Gate either = new Gate();
+        then(either::open);
+        world.after(nanos, either::open);
+        world.await(wake -> either.then(() -> world.after(0, wake)));
+        return open;
+    }
+
     void then(Runnable work) {
         if (open) {
             work.run();

@@ -63,16 +63,66 @@ final class KeyHistory {
 
     private record State(BitSet done, String value) {}
 
+    private record Glimpse(String where, Call read) {}
+
     private final List<Call> calls = new ArrayList<>();
+    private final List<Glimpse> glimpses = new ArrayList<>();
+    private long cutAt = UNKNOWN;
 
     void add(Call call) {
         calls.add(call);
     }
 
-    /** The first reply that no order explains. */
+    /**
+     * Notes a value that must have all writes that were acknowledged before its start. Unlike a read it binds no later call,
+     * because it may hold a write with an unknown outcome.
+     */
+    void glimpse(String where, String value, long start, long end) {
+        glimpses.add(new Glimpse(where, new Call(Kind.READ, value, start, end)));
+    }
+
+    /** Nothing is promised from this time on. */
+    void cut(long time) {
+        cutAt = Math.min(cutAt, time);
+    }
+
+    boolean isCut() {
+        return cutAt != UNKNOWN;
+    }
+
+    /** The first reply or glimpse that no order explains. */
     Optional<String> violation() {
+        Optional<String> found = violation(isCut() ? known(cutAt, cutAt) : calls);
+        Set<String> checked = new HashSet<>();
+        for (Glimpse glimpse : glimpses) {
+            Call read = glimpse.read();
+            long ended = calls.stream().filter(call -> call.end() < read.start()).count();
+            if (found.isEmpty() && read.end() < cutAt && checked.add(ended + read.text())) {
+                List<Call> before = known(read.start(), read.end());
+                before.add(read);
+                found = violation(before).map(text -> glimpse.where() + ": " + text);
+            }
+        }
+        glimpses.clear();
+        return found;
+    }
+
+    /** The calls that ended before one time. The writes that began before the other have an unknown outcome. */
+    private List<Call> known(long ended, long begun) {
+        List<Call> known = new ArrayList<>();
+        for (Call call : calls) {
+            if (call.end() < ended) {
+                known.add(call);
+            } else if (call.start() <= begun && call.kind() != Kind.READ) {
+                known.add(new Call(call.kind(), call.text(), call.start(), UNKNOWN));
+            }
+        }
+        return known;
+    }
+
+    private static Optional<String> violation(List<Call> calls) {
         List<Call> all = calls.stream()
-                .flatMap(this::narrowed)
+                .flatMap(call -> narrowed(call, calls))
                 .sorted(Comparator.comparingLong(Call::end).thenComparingLong(Call::start))
                 .toList();
         State best = new State(new BitSet(), "");
@@ -123,7 +173,7 @@ final class KeyHistory {
     }
 
     /** A write ran before its token was first seen. If its outcome is unknown and nobody saw it, only its expiry matters. */
-    private Stream<Call> narrowed(Call call) {
+    private static Stream<Call> narrowed(Call call, List<Call> calls) {
         if (call.end() != UNKNOWN || (call.kind() != Kind.APPEND && call.kind() != Kind.SET)) {
             return Stream.of(call);
         }

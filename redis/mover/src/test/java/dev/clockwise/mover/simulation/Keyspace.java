@@ -1,14 +1,19 @@
 package dev.clockwise.mover.simulation;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a server: strings, and lists of tokens. A key expires only when somebody looks at it. */
+/** The keys of a server: strings, lists of tokens, and the hashes of the script. A key expires only when somebody looks at it. */
 final class Keyspace {
     /** A list of this name claims to be big, so it is copied in pieces and its writes are paused. */
     static final String BIG = "list-big";
@@ -19,7 +24,14 @@ final class Keyspace {
     private static final Pattern BETWEEN_TOKENS = Pattern.compile("(?<=\\))");
     private static final Stored ABSENT = new Stored("none", "", -2);
 
-    private record Stored(String type, String value, long expiry) {}
+    /** The version of the format and the checksum, which end the reply of DUMP. */
+    private static final String DUMP_FOOTER = "\13\0checksum";
+
+    record Stored(String type, String value, long expiry, Map<String, String> fields) {
+        Stored(String type, String value, long expiry) {
+            this(type, value, expiry, Map.of());
+        }
+    }
 
     private final World world;
     private final Consumer<@Nullable String> changed;
@@ -53,7 +65,13 @@ final class Keyspace {
                 Resp.number(command.from(1).stream().filter(this::remove).count());
             case "FLUSHALL" -> flush();
             case "DBSIZE" -> Resp.number(keys.size());
-            case "SCAN" -> scan(key);
+            case "SCAN" -> scan(keys.navigableKeySet(), key);
+            case "SSCAN" -> scan(new TreeSet<>(fields(key).keySet()), command.word(2));
+            case "DUMP" -> has(key) ? Resp.text(valueOf(key) + DUMP_FOOTER) : null;
+            case "HGET" ->
+                Optional.ofNullable(fields(key).get(command.word(2)))
+                        .map(Resp::text)
+                        .orElse(null);
             case Command.READ_KEYS ->
                 Resp.array(command.scriptKeys().stream()
                         .limit(PAGE)
@@ -101,6 +119,49 @@ final class Keyspace {
         return present;
     }
 
+    /** The fields of a hash, in their order. A set is a hash without values. */
+    Map<String, String> fields(String key) {
+        return find(key).fields();
+    }
+
+    void setFields(String key, Map<String, String> more) {
+        Map<String, String> fields = new TreeMap<>(fields(key));
+        fields.putAll(more);
+        keys.put(key, new Stored("hash", "hash", NEVER, Collections.unmodifiableMap(fields)));
+    }
+
+    void setField(String key, String field, String value) {
+        setFields(key, Map.of(field, value));
+    }
+
+    /** What the step take answers for one key. */
+    String take(String key) {
+        Stored found = find(key);
+        boolean string = found.type().equals("string");
+        long left = found.expiry() < 0 ? found.expiry() : found.expiry() - world.millis();
+        return string && left == NEVER
+                ? Resp.text(found.value())
+                : Resp.array(Resp.text(string ? "string" : "dump"), Resp.number(left), Resp.text(found.value()));
+    }
+
+    /** Stores what was taken with so many milliseconds left. */
+    void put(String key, boolean string, long left, String value) {
+        if (left == 0 || left == ABSENT.expiry()) {
+            remove(key);
+        } else {
+            put(key, string ? "string" : "list", value, left == NEVER ? NEVER : world.millis() + left);
+        }
+    }
+
+    Map<String, Stored> snapshot() {
+        return new TreeMap<>(keys);
+    }
+
+    void load(Map<String, Stored> snapshot) {
+        keys.clear();
+        keys.putAll(snapshot);
+    }
+
     private String put(String key, String type, String value, long expiry) {
         keys.compute(key, (same, old) -> value.isEmpty() ? null : new Stored(type, value, expiry));
         changed.accept(key);
@@ -140,9 +201,8 @@ final class Keyspace {
     }
 
     /** The cursor is the last key of a page. */
-    private String scan(String cursor) {
-        List<String> page =
-                keys.tailMap(cursor, false).keySet().stream().limit(PAGE).toList();
+    private static String scan(NavigableSet<String> names, String cursor) {
+        List<String> page = names.tailSet(cursor, false).stream().limit(PAGE).toList();
         return Resp.array(Resp.text(page.size() < PAGE ? "0" : page.get(PAGE - 1)), Resp.texts(page));
     }
 

@@ -3,23 +3,38 @@ package dev.clockwise.mover.simulation;
 import dev.clockwise.router.fence.Fence;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** As much of a Redis server as routers and movers need. An unknown command ends the run. */
 final class ModelServer {
     final List<Session> sessions = new ArrayList<>();
     final Keyspace keys;
+    final ModelScript script;
+
+    /** It reads from new connections only when this is open. */
+    Gate awake = Gate.opened();
+
+    /** Whether it has lost writes, and has not been refilled since. */
+    boolean lostData;
+
+    boolean hasScript;
 
     private final World world;
     private final String name;
     private final List<String> fences = new ArrayList<>();
     private int starts = 1;
     private long lastId;
+    private boolean running = true;
+
+    /** The incarnation that it has got in its present run. */
+    private String claimed = "";
 
     ModelServer(World world, String name) {
         this.world = world;
         this.name = name;
         this.keys = new Keyspace(world, key -> sessions.forEach(session -> session.changed(key)));
+        this.script = new ModelScript(keys);
     }
 
     long accept(Session session) {
@@ -40,6 +55,43 @@ final class ModelServer {
         if (!fences.isEmpty()) {
             keys.set(Fence.KEY, world.oneOf(fences));
         }
+    }
+
+    boolean isRunning() {
+        return running;
+    }
+
+    /** Whether it has run without a loss since it got this incarnation. */
+    boolean hasKept(String incarnation) {
+        return running && claimed.equals(incarnation);
+    }
+
+    void kill() {
+        world.report("!", this, "is killed");
+        running = false;
+        List.copyOf(sessions).forEach(Session::end);
+    }
+
+    /** Starts it after a kill, with all its data or with what a snapshot has. */
+    void start(@Nullable Map<String, Keyspace.Stored> snapshot) {
+        world.report("!", this, "starts with", snapshot == null ? "all its data" : snapshot.keySet());
+        running = true;
+        starts++;
+        lastId = 0;
+        hasScript = false;
+        claimed = "";
+        if (snapshot != null) {
+            keys.load(snapshot);
+            lostData = true;
+        }
+    }
+
+    /** FLUSHALL behind the routers. */
+    void flush() {
+        world.report("!", this, "is flushed");
+        keys.run(new Command(List.of("FLUSHALL")));
+        claimed = "";
+        lostData = true;
     }
 
     void loseFence() {
@@ -65,8 +117,22 @@ final class ModelServer {
                         Long.toString(world.nanoTime() % World.SECONDS / World.MICROS)));
             case "COMMAND", "FUNCTION" -> Resp.error("ERR unknown command");
             case Command.RAISE_FENCE -> Resp.text(raiseFence(command.word(4), command.word(5)));
+            case Command.NODE_SCRIPT -> runScript(command);
             default -> keys.run(command);
         };
+    }
+
+    private String runScript(Command command) {
+        hasScript |= command.word(0).equals("EVAL");
+        if (!hasScript) {
+            return Resp.error("NOSCRIPT No matching script. Please use EVAL.");
+        }
+        String before = script.incarnation();
+        String reply = script.run(command);
+        if (!script.incarnation().equals(before)) {
+            claimed = script.incarnation();
+        }
+        return reply;
     }
 
     /** The script of {@link Fence}. */

@@ -7,6 +7,7 @@ import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologyFeed;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.VersionConflictException;
+import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.StoreException;
 import java.util.ArrayList;
@@ -20,12 +21,15 @@ import java.util.function.Consumer;
 final class ModelStore {
     private static final long PATIENCE = 2 * World.SECONDS;
 
+    /** They hear of each document before any program does. */
+    final List<Consumer<HistoryEntry>> observers = new ArrayList<>();
+
     private final World world;
-    private final Sabotage sabotage;
+    private final Tampering sabotage;
     private final List<HistoryEntry> history = new ArrayList<>();
     private final List<View> views = new ArrayList<>();
 
-    ModelStore(World world, Sabotage sabotage, Topology first) {
+    ModelStore(World world, Tampering sabotage, Topology first) {
         this.world = world;
         this.sabotage = sabotage;
         publish("operator", "first", Revision.of(1, first));
@@ -35,8 +39,17 @@ final class ModelStore {
         return history.get(history.size() - 1).revision();
     }
 
+    String lastPublisher() {
+        return history.get(history.size() - 1).who();
+    }
+
     Revision anyRevision() {
         return world.oneOf(history).revision();
+    }
+
+    /** Like an operator who writes to the store itself, so that nothing is checked. */
+    void overwrite(Revision next) {
+        publish("operator", "overwrite", next.withVersion(newest().version() + 1));
     }
 
     private void publish(String who, String command, Revision next) {
@@ -48,13 +61,24 @@ final class ModelStore {
                 next.held().isEmpty() ? next.state() : "PAUSING",
                 shown(next.topology()),
                 next.next().map(target -> "-> " + shown(target)).orElse(""));
-        history.add(new HistoryEntry(Optional.empty(), who, command, next));
+        next.replication()
+                .ifPresent(section ->
+                        world.report("#  ", command, "- replicas", section.replicas(), shown(section.notInSync())));
+        HistoryEntry entry = new HistoryEntry(Optional.empty(), who, command, next);
+        history.add(entry);
+        observers.forEach(observer -> observer.accept(entry));
         views.forEach(View::notifyLater);
     }
 
     private static List<String> shown(Topology topology) {
         return topology.nodes().stream()
                 .map(node -> node.id() + "@" + node.address())
+                .toList();
+    }
+
+    private static List<String> shown(List<Member> members) {
+        return members.stream()
+                .map(each -> each.id() + " " + each.state() + " " + each.missing())
                 .toList();
     }
 
@@ -112,8 +136,15 @@ final class ModelStore {
             CompletableFuture<Revision> answer = withTimeout(() -> sabotage.unclearPublish(program));
             proposals.then(() -> world.after(latency(), () -> {
                 long version = newest().version();
-                if (sabotage.accepts(program, version == expected)) {
-                    publish(program.toString(), command, version == expected ? next : next.withVersion(version + 1));
+                if (version == expected) {
+                    next.requireReplicationFits();
+                    next.requireReplicationKept(newest());
+                }
+                if (sabotage.accepts(program, next, version == expected)) {
+                    publish(
+                            program.toString(),
+                            command,
+                            sabotage.stored(version == expected ? next : next.withVersion(version + 1)));
                     reply(confirmations, answer::complete);
                 } else if (version == expected) {
                     reply(

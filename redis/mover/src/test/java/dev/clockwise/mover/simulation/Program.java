@@ -12,7 +12,9 @@ import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -30,6 +32,12 @@ final class Program implements Environment {
 
     /** Servers accept its new connections only when this is open. */
     Gate accepting = Gate.opened();
+
+    /** Its connects to these servers fail until their gates open. */
+    final Map<ModelServer, Gate> refused = new HashMap<>();
+
+    /** What it sends to these servers on new connections waits until their gates open. */
+    final Map<ModelServer, Gate> unheard = new HashMap<>();
 
     private final Cast cast;
     private final World world;

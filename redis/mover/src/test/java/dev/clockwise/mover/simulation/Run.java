@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** One seed: two moves under faults, and then one in peace. All that happens follows from the seed. */
 final class Run {
     private static final int TROUBLED_MOVES = 2;
+    private static final int SERVERS = 3;
     private static final int ALL_NODES = 0b111;
     private static final RingRule RING = RingRule.ofPoints(8);
     private static final long PATIENCE = 120 * World.SECONDS;
@@ -44,7 +45,7 @@ final class Run {
         this.world = world;
         this.plot = plot;
         this.former = plot == Plot.HALF_A_FLUSH ? topology(RING, ALL_NODES, 0) : anyTopology(world);
-        this.cast = new Cast(world, former, without);
+        this.cast = new Cast(world, SERVERS, former, Traffic.Promise.ONE_COPY, all -> new Sabotage(all, without));
         this.traffic = cast.traffic;
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Takes one rule away from outside. It changes what passes the wire or the store, so that the real code acts as if it lacked
  * the rule. Without a rule to take away it changes nothing.
  */
-final class Sabotage {
+final class Sabotage implements Tampering {
     /** The comparison would find most faults without these rules, and stop the move. So it is switched off with them. */
     private static final Set<Rule> HIDDEN_BY_COMPARISON = EnumSet.of(Rule.CLEAN_T, Rule.STRIKE_FIRST, Rule.ABSTTL);
 
@@ -35,8 +35,8 @@ final class Sabotage {
         this.off = off;
     }
 
-    /** Whether a command leaves its program. */
-    boolean sends(Wire wire, Command command) {
+    @Override
+    public boolean sends(Wire wire, Command command) {
         Step step = wire.program.step;
         if (off == Rule.LIST_AFTER && step == Step.SEAL && command.is(Command.RAISE_FENCE)) {
             earlyLists.put(wire.session, Session.list(wire.server.sessions));
@@ -52,8 +52,8 @@ final class Sabotage {
         return true;
     }
 
-    /** Runs a command at its server, or only gives a reply. */
-    String run(Session session, Command command) {
+    @Override
+    public String run(Session session, Command command) {
         String reply = off == null ? null : falseReply(off, session, command);
         if (reply == null && HIDDEN_BY_COMPARISON.contains(off) && command.is(Command.READ_KEYS)) {
             reply = Resp.array(command.scriptKeys().stream()
@@ -145,8 +145,8 @@ final class Sabotage {
         return null;
     }
 
-    /** Whether a tracking connection hears of a changed key, or of a flush if the key is null. */
-    boolean names(Session session, @Nullable String key) {
+    @Override
+    public boolean names(Session session, @Nullable String key) {
         if (key == null) {
             return off != Rule.FLUSH_T || session.tracking == Session.Tracking.BCAST;
         }
@@ -154,7 +154,8 @@ final class Sabotage {
     }
 
     /** A mover that only connects again would notice nothing but miss some names. */
-    boolean noticesCut(Wire wire) {
+    @Override
+    public boolean noticesCut(Wire wire) {
         if (off != Rule.RETRACK || wire.session.tracking != Session.Tracking.BCAST) {
             return true;
         }
@@ -163,13 +164,13 @@ final class Sabotage {
         return false;
     }
 
-    /** Whether a write is sent again behind the back of its client. */
-    boolean sendsAgain(Value reply) {
+    @Override
+    public boolean sendsAgain(Value reply) {
         return off == Rule.NO_RESEND && reply.toString().startsWith("OUTCOMEUNKNOWN");
     }
 
-    /** What a program reads in place of a document. */
-    Revision shown(Program program, Revision real) {
+    @Override
+    public Revision shown(Program program, Revision real) {
         if (off == Rule.HOLD && program.toString().startsWith("router") && real.state() == Revision.State.HOLDING) {
             return real.thenCopying(real.next().orElseThrow()).withVersion(real.version());
         }
@@ -178,8 +179,8 @@ final class Sabotage {
                 : real;
     }
 
-    /** Whether the store takes a proposal. */
-    boolean accepts(Program program, boolean versionFits) {
+    @Override
+    public boolean accepts(Program program, Revision proposed, boolean versionFits) {
         if (off == Rule.ABANDON && !program.isMover()) {
             return false;
         }
@@ -187,7 +188,8 @@ final class Sabotage {
     }
 
     /** A mover that takes an unclear switch for a failed one would copy again. */
-    void unclearPublish(Program program) {
+    @Override
+    public void unclearPublish(Program program) {
         if (off == Rule.SWITCH_LAST && program.step == Step.SWITCH) {
             for (Wire wire : program.wires) {
                 copies.getOrDefault(wire, List.of())

@@ -30,7 +30,7 @@ final class Session {
     Tracking tracking = Tracking.OFF;
 
     private final World world;
-    private final Sabotage sabotage;
+    private final Tampering sabotage;
     private final ModelServer server;
     private final Queue<Command> unread = new ArrayDeque<>();
     private final Set<String> watched = new TreeSet<>();
@@ -45,7 +45,7 @@ final class Session {
     private boolean resp3;
     private boolean over;
 
-    Session(World world, Sabotage sabotage, Wire wire) {
+    Session(World world, Tampering sabotage, Wire wire) {
         this.world = world;
         this.sabotage = sabotage;
         this.wire = wire;
@@ -54,6 +54,9 @@ final class Session {
 
     void accept() {
         id = server.accept(this);
+        if (!server.isRunning()) {
+            end();
+        }
     }
 
     void end() {

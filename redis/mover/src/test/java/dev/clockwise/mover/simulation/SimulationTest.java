@@ -117,6 +117,7 @@ class SimulationTest {
     private static List<String> traces() {
         StringBuilder trace = new StringBuilder();
         LongStream.range(0, PLOTS).forEach(seed -> Run.of(seed, null, trace));
+        LongStream.range(0, ReplicationPlot.values().length).forEach(seed -> ReplicatedRun.of(seed, null, trace));
         return trace.toString().lines().toList();
     }
 

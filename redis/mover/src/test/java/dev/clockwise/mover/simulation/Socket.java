@@ -48,6 +48,11 @@ final class Socket extends AbstractChannel {
         }
     }
 
+    void refused(ChannelPromise promise) {
+        promise.tryFailure(new ConnectException("Connection refused"));
+        unsafe().close(voidPromise());
+    }
+
     void receive(String bytes) {
         eventLoop().execute(() -> {
             if (open) {

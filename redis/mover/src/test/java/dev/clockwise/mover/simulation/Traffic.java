@@ -26,18 +26,35 @@ final class Traffic {
     /** So many clients of one router use one key at a time. With more, the check of a history takes too long. */
     private static final int CROWD = 2;
 
+    /** What the replies must satisfy. */
+    enum Promise {
+        /** They are linearizable, and a key expires on time. */
+        ONE_COPY,
+        /** They are linearizable. A copy may expire late. */
+        QUORUM_READS,
+        /** Writes are linearizable. A read has each write that was acknowledged under its router's version or before. */
+        PRIMARY_READS
+    }
+
+    /** The tokens that were set with an expiry. */
+    final List<String> expiring = new ArrayList<>();
+
     final List<String> keys = new ArrayList<>(List.of("k1", "k2", "k3", "k4", "k5", "list1", "list2"));
     final List<String> errors = new ArrayList<>();
 
     private final World world;
     private final List<Cast.RunningRouter> routers;
-    private final Sabotage sabotage;
+    private final Tampering sabotage;
+    private final ModelStore store;
+    private final Promise promise;
     private final List<String> hot = new ArrayList<>();
     private final Map<String, KeyHistory> histories = new TreeMap<>();
     private final List<String> visits = new ArrayList<>();
     private int tokens;
 
-    Traffic(World world, List<Cast.RunningRouter> routers, Sabotage sabotage) {
+    Traffic(World world, List<Cast.RunningRouter> routers, Tampering sabotage, ModelStore store, Promise promise) {
+        this.store = store;
+        this.promise = promise;
         this.world = world;
         this.routers = routers;
         this.sabotage = sabotage;
@@ -78,6 +95,24 @@ final class Traffic {
         routers.forEach(router -> keys.forEach(key -> visit(router, key, Visit::read)));
     }
 
+    void write(Cast.RunningRouter router, String key) {
+        visit(router, key, Visit::write);
+    }
+
+    void delete(Cast.RunningRouter router, String key) {
+        visit(router, key, Visit::delete);
+    }
+
+    void read(Cast.RunningRouter router, String key) {
+        visit(router, key, Visit::read);
+    }
+
+    /** Deletes a key, and forgets its history. */
+    void beginAnew(String key) {
+        histories.remove(key);
+        delete(world.oneOf(routers), key);
+    }
+
     void flush() {
         visit(world.oneOf(routers), "*", Visit::flush);
     }
@@ -87,29 +122,37 @@ final class Traffic {
         note(key, new Call(Kind.READ, value, world.nanoTime(), world.nanoTime()));
     }
 
+    KeyHistory history(String key) {
+        return histories.computeIfAbsent(key, first -> new KeyHistory());
+    }
+
     private void note(String key, Call call) {
-        histories.computeIfAbsent(key, first -> new KeyHistory()).add(call);
+        history(key).add(call);
     }
 
     private void visit(Cast.RunningRouter router, String key, Consumer<Visit> work) {
         String place = router.program() + " " + key;
         if (Collections.frequency(visits, place) < CROWD) {
             visits.add(place);
-            work.accept(new Visit(new Client(world, router, () -> visits.remove(place)), key));
+            work.accept(new Visit(new Client(world, router, () -> visits.remove(place)), router, key));
         }
     }
 
     /** What one client does with one key. Most send a write and a read in one pipeline. */
     private final class Visit {
         private final Client client;
+        private final Program router;
+        private final long version;
         private final String key;
         private final boolean list;
         private final String token = "(" + ++tokens + ")";
         private final long start = world.nanoTime();
         private @Nullable Call last;
 
-        Visit(Client client, String key) {
+        Visit(Client client, Cast.RunningRouter router, String key) {
             this.client = client;
+            this.router = router.program();
+            this.version = router.fleet().table().version();
             this.key = key;
             this.list = key.startsWith("list");
         }
@@ -153,9 +196,10 @@ final class Traffic {
         private void setWithExpiry() {
             long millis = (start + world.between(5 * World.MILLIS, LONGEST_LIFE)) / World.MILLIS;
             long due = millis * World.MILLIS;
+            expiring.add(token);
             client.ask("SET " + key + " " + token + " PXAT " + millis, reply -> {
                 wrote(Kind.SET, token, reply);
-                long end = reply instanceof Value.Error ? KeyHistory.UNKNOWN : Math.max(due, world.nanoTime());
+                long end = reply instanceof Value.Error || promise != Promise.ONE_COPY ? KeyHistory.UNKNOWN : Math.max(due, world.nanoTime());
                 note(key, new Call(Kind.EXPIRE, token, due, end));
             });
         }
@@ -234,8 +278,12 @@ final class Traffic {
         }
 
         private void ran(Kind kind, String text) {
-            last = new Call(kind, text, start, world.nanoTime(), last);
-            note(key, last);
+            if (kind != Kind.READ || promise != Promise.PRIMARY_READS) {
+                last = new Call(kind, text, start, world.nanoTime(), last);
+                note(key, last);
+            } else if (version == store.newest().version()) {
+                history(key).glimpse("at " + router, text, start, world.nanoTime());
+            }
         }
 
         private boolean failed(Value reply) {

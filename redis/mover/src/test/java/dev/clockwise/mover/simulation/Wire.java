@@ -4,6 +4,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
+import java.util.stream.Stream;
 
 /** One connection from a program to a server. To close it does not take back what was sent. */
 final class Wire {
@@ -33,8 +34,16 @@ final class Wire {
         socket.pipeline().addLast(handler);
         ChannelFuture unused = loop.register(socket);
         ChannelPromise connected = socket.newPromise();
+        if (!server.isRunning() || !program.refused.getOrDefault(server, Gate.opened()).isOpen()) {
+            closed = true;
+            down.send(() -> loop.execute(() -> socket.refused(connected)));
+            return connected;
+        }
         down.send(() -> loop.execute(() -> socket.connected(connected)));
-        up.holdUntil(program.accepting);
+        up.holdUntil(Stream.of(server.awake, program.unheard.getOrDefault(server, Gate.opened()))
+                .filter(gate -> !gate.isOpen())
+                .findFirst()
+                .orElse(program.accepting));
         up.send(session::accept);
         return connected;
     }
