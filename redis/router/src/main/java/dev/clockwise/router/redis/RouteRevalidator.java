@@ -37,7 +37,8 @@ record RouteRevalidator(Planner planner, LearnedCommands learned) implements Fle
 
     private boolean lead(RoutingTable table, Request request, Node node) {
         CommandSpec spec = learned.table().find(request);
-        if (spec == null) {
+        // Copies are arranged when a command is planned, and the older table may have had no replicas.
+        if (spec == null || planner.isCopied(table, spec)) {
             return false;
         }
         List<byte[]> keys = planner.keysOf(spec, request);
