@@ -2,8 +2,10 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
@@ -23,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * FLUSHALL and FLUSHDB under replication. A real flush would end every node's incarnation. So this scans each node, and
- * deletes the keys whose primary it is, like any other write. It is not atomic. For one use, in one event loop.
+ * deletes the keys whose primary it is, like any other write. A replica may still have a key that its primary lacks, after a
+ * delete that is not confirmed. So a second scan copies the keys that are left at replicas. It is not atomic. For one use, in
+ * one event loop.
  */
 final class ReplicatedFlush implements Replicator.Waiter {
 
@@ -35,6 +39,7 @@ final class ReplicatedFlush implements Replicator.Waiter {
     private final Deque<Node> nodes;
 
     private String cursor = "0";
+    private boolean secondScan;
 
     /** The copies and the reply of the present page. */
     private int open;
@@ -70,6 +75,10 @@ final class ReplicatedFlush implements Replicator.Waiter {
         if (problem == null && command.session.loop().table().version() != table.version()) {
             problem = "the topology has changed";
         }
+        if (nodes.isEmpty() && !secondScan) {
+            secondScan = true;
+            under.holders().stream().filter(Holder::takesWrites).forEach(holder -> nodes.add(holder.node()));
+        }
         if (problem != null) {
             command.pending.error(
                     Failure.Kind.UNKNOWN.code() + " some keys may be left (" + problem + "): send the command again");
@@ -92,17 +101,17 @@ final class ReplicatedFlush implements Replicator.Waiter {
         RoutingTable now = command.session.loop().table();
         for (Value found : ((Value.Values) page.get(1)).values()) {
             byte[] key = ((Value.Text) found).bytes();
-            if (now.version() != table.version()
-                    || ReservedKeys.has(key)
-                    || !Planner.ownerOf(table, key)
-                            .id()
-                            .equals(connection.node().id())) {
+            Node primary = Planner.ownerOf(table, key);
+            boolean atPrimary = Endpoint.of(primary).equals(Endpoint.of(connection.node()));
+            if (now.version() != table.version() || ReservedKeys.has(key) || atPrimary == secondScan) {
                 continue;
             }
-            if (planner.serves(now, connection.node(), key, KeyPolicy.Use.WRITE)) {
+            if (planner.serves(now, primary, key, KeyPolicy.Use.WRITE)) {
                 open++;
-                words.add(key);
-                replicator.copyBehind(connection, under, key, this);
+                if (atPrimary) {
+                    words.add(key);
+                }
+                replicator.copyBehind(command.client.to(primary), under, key, this);
             } else {
                 problem = "some keys cannot be written now";
             }
