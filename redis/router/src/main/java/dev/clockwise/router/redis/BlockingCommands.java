@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.ConnectionId;
@@ -227,7 +228,9 @@ final class BlockingCommands {
                 reply.release();
                 CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain());
             } else {
-                if (!RedisProtocol.isNothing(reply) && !RedisProtocol.isError(reply)) {
+                // A timeout has changed nothing, but it has read the keys.
+                boolean quorumReads = loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM;
+                if ((quorumReads || !RedisProtocol.isNothing(reply)) && !RedisProtocol.isError(reply)) {
                     replicate.run();
                 }
                 super.answered(reply);
