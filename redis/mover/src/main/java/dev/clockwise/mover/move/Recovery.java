@@ -31,8 +31,13 @@ final class Recovery {
 
     private final Job job;
 
-    /** The document in which the lost nodes are joining. */
-    private record Plan(Membership joining, Loss loss) {}
+    /**
+     * A recovery from one document.
+     *
+     * @param joining the next document, in which the lost nodes are joining
+     * @param refilled whether a router has refilled them all. It is faster than a mover, which is throttled
+     */
+    private record Plan(Revision found, Membership joining, boolean refilled, Loss loss) {}
 
     Recovery(Job job) {
         this.job = job;
@@ -70,7 +75,8 @@ final class Recovery {
         }
         Membership joining = Membership.of(
                 found.thenMembers(section.withNotInSync(member -> member.withState(Member.State.JOINING))));
-        return new Plan(joining, loss(joining));
+        boolean refilled = section.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
+        return new Plan(found, joining, refilled, loss(joining));
     }
 
     private static Sides all(Revision revision) {
@@ -112,7 +118,7 @@ final class Recovery {
                     throw new MoveException("more is lost by now than was accepted");
                 }
                 if (!plan.loss().isNothingToDo()) {
-                    attempt(plan.joining());
+                    promote(plan.refilled() ? plan.found() : refill(plan.joining()));
                 }
                 return;
             } catch (MoveException e) {
@@ -124,7 +130,8 @@ final class Recovery {
         }
     }
 
-    private void attempt(Membership joining) {
+    /** Returns the document in which the nodes are promoting. */
+    private Revision refill(Membership joining) {
         job.tally().step(Step.BEGIN);
         Revision begun = job.document().publish(joining.revision());
         job.tally().step(Step.COPY);
@@ -132,12 +139,16 @@ final class Recovery {
             new Replicas(job, servers).refill(joining);
         }
         job.tally().step(Step.SWITCH);
-        Revision hold = job.document()
+        return job.document()
                 .publish(begun.thenMembers(
                         joining.section().withNotInSync(member -> member.withState(Member.State.PROMOTING))));
+    }
+
+    private void promote(Revision hold) {
         job.waits().pause(HOLD);
         job.document()
-                .publish(hold.thenMembers(joining.section()
+                .publish(hold.thenMembers(hold.replication()
+                        .orElseThrow()
                         .withNotInSync(
                                 member -> Member.inSync(member.id(), member.incarnation(), hold.version() + 1))));
     }
