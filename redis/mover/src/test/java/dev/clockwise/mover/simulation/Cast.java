@@ -54,7 +54,10 @@ final class Cast {
         this.sabotage = tampering.apply(this);
         this.cues = new Cues(world);
         this.store = new ModelStore(world, sabotage, first);
-        this.servers = HOSTS.stream().limit(serverCount).map(host -> new ModelServer(world, host)).toList();
+        this.servers = HOSTS.stream()
+                .limit(serverCount)
+                .map(host -> new ModelServer(world, host))
+                .toList();
         this.traffic = new Traffic(world, routers, sabotage, store, promise);
         store.observers.add(entry -> cues.publishing(entry.revision()));
     }
@@ -76,7 +79,8 @@ final class Cast {
     void startRouter(Revision known) {
         Program program = new Program(this, "router" + ++programs, 1 + world.below(2), known);
         world.report("#", program, "starts with version", known.version());
-        FleetOptions options = FleetOptions.of(program.named(NodeOptions.of("router"))).withReplication(replication);
+        FleetOptions options =
+                FleetOptions.of(program.named(NodeOptions.of("router"))).withReplication(replication);
         RedisRouter router = new RedisRouter(program.source, program, options, FailurePolicy.STAND_IN_LIFE);
         RunningRouter running = new RunningRouter(
                 program,

@@ -52,6 +52,14 @@ final class Copies {
                 .orElse(!server.lostData);
     }
 
+    /** Only the script notices a flush behind the routers. So plain reads find no key there until the failover. */
+    boolean hasFlushedHolder(String key) {
+        return holders(key).stream()
+                .anyMatch(node -> member(node)
+                        .filter(member -> member.isInSync() && cast.server(node).wasFlushedIn(member.incarnation()))
+                        .isPresent());
+    }
+
     boolean areAllGood() {
         return section().isEmpty() || nodes().stream().allMatch(this::isGood);
     }

@@ -44,7 +44,8 @@ final class Cues {
     }
 
     void publishing(Revision revision) {
-        take(atPublishes, cue -> cue.meant().test(revision)).forEach(cue -> cue.work().run());
+        take(atPublishes, cue -> cue.meant().test(revision))
+                .forEach(cue -> cue.work().run());
     }
 
     void stepping(Program mover) {

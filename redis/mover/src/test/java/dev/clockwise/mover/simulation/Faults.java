@@ -84,7 +84,9 @@ final class Faults {
 
     /** A router misses the hold and the switch, and goes on serving. */
     void deafRouter() {
-        cues.at(oneOf(Step.BEGIN, Step.HOLD, Step.HOLD), mover -> disturb.deafen(disturb.anyRouter(), cues.untilTheEnd()));
+        cues.at(
+                oneOf(Step.BEGIN, Step.HOLD, Step.HOLD),
+                mover -> disturb.deafen(disturb.anyRouter(), cues.untilTheEnd()));
     }
 
     /** A router sleeps through the switch. When it wakes, the fences are gone or old. */

@@ -96,7 +96,8 @@ final class KeyHistory {
         Set<String> checked = new HashSet<>();
         for (Glimpse glimpse : glimpses) {
             Call read = glimpse.read();
-            long ended = calls.stream().filter(call -> call.end() < read.start()).count();
+            long ended =
+                    calls.stream().filter(call -> call.end() < read.start()).count();
             if (found.isEmpty() && read.end() < cutAt && checked.add(ended + read.text())) {
                 List<Call> before = known(read.start(), read.end());
                 before.add(read);

@@ -30,6 +30,8 @@ final class ModelServer {
     /** The incarnation that it has got in its present run. */
     private String claimed = "";
 
+    private String flushed = "";
+
     ModelServer(World world, String name) {
         this.world = world;
         this.name = name;
@@ -66,6 +68,10 @@ final class ModelServer {
         return running && claimed.equals(incarnation);
     }
 
+    boolean wasFlushedIn(String incarnation) {
+        return flushed.equals(incarnation);
+    }
+
     void kill() {
         world.report("!", this, "is killed");
         running = false;
@@ -90,6 +96,7 @@ final class ModelServer {
     void flush() {
         world.report("!", this, "is flushed");
         keys.run(new Command(List.of("FLUSHALL")));
+        flushed = claimed.isEmpty() ? flushed : claimed;
         claimed = "";
         lostData = true;
     }

@@ -39,6 +39,10 @@ final class ModelStore {
         return history.get(history.size() - 1).revision();
     }
 
+    Revision first() {
+        return history.get(0).revision();
+    }
+
     String lastPublisher() {
         return history.get(history.size() - 1).who();
     }

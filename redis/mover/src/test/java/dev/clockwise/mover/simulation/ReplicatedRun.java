@@ -51,6 +51,7 @@ final class ReplicatedRun {
         this.copies = new Copies(cast);
         this.operator = new Operator(cast);
         this.outages = new Outages(cast);
+        traffic.unreliable = copies::hasFlushedHolder;
         cast.replication = new ReplicationOptions(
                 ReplicationOptions.Acknowledge.ALL,
                 world.below(2),
@@ -103,7 +104,8 @@ final class ReplicatedRun {
 
     private void judge(HistoryEntry entry) {
         boolean before = recovering;
-        recovering = entry.revision().replication().filter(Replication::isRecovering).isPresent();
+        recovering =
+                entry.revision().replication().filter(Replication::isRecovering).isPresent();
         require(before || !recovering || entry.who().startsWith("recovery"), "the last in-sync copy is failed over");
         copies.look();
     }

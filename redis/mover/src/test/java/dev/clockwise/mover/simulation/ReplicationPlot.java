@@ -13,12 +13,15 @@ enum ReplicationPlot {
     ABSENCE(scene(Scenes::absence)),
     TWO_OUTAGES(scene(Scenes::twoOutages)),
     OVERTAKEN_PUT(scene(Scenes::overtakenPut)),
+    UNCONFIRMED_DELETE(scene(Scenes::unconfirmedDelete)),
+    OLD_ROUTER(scene(Scenes::oldRouter)),
     DEPOSED_PRIMARY(scene(Scenes::deposedPrimary)),
     MISSED_RETURN(scene(Scenes::missedReturn)),
     SLEEPING_ROUTER(scene(Scenes::sleepingRouter)),
     RELAPSE(scene(Scenes::relapse)),
     DEAD_REFILLER(scene(Scenes::deadRefiller)),
     LOST_REPLY(scene(Scenes::lostReply)),
+    LOST_SOURCE(scene(Scenes::lostSource)),
     DISASTER(scene(Scenes::disaster));
 
     @SuppressWarnings("ImmutableEnumChecker") // these are methods without state

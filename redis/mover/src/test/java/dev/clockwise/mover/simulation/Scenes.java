@@ -130,6 +130,29 @@ final class Scenes {
         pass(20);
     }
 
+    /** A delete has not reached the replicas when another router looks at the key, or flushes. */
+    void unconfirmedDelete() {
+        holdBack("put");
+        traffic.delete(slow, key);
+        pass(20);
+        if (key.startsWith("list")) {
+            traffic.pop(other, key);
+        } else {
+            traffic.flush(other);
+        }
+        pass(400);
+    }
+
+    /** A router starts with a document from before replication. Commands wait for its first connections. */
+    void oldRouter() {
+        other.program().kill();
+        cast.startRouter(world.chance(70) ? cast.store.first() : cast.store.anyRevision());
+        RunningRouter started = cast.routers.get(cast.routers.size() - 1);
+        traffic.keys.forEach(each -> traffic.write(started, each));
+        pass(50);
+        keepBusy(3, 100);
+    }
+
     /** A router misses a failover. Its copy arrives in the middle of a write at the new primary, or after it. */
     void deposedPrimary() {
         Gate late = writeUntil("put");
@@ -270,14 +293,33 @@ final class Scenes {
         keepBusy(12, 1000);
     }
 
+    /** The source of a refill dies. The router that has begun the refill takes part in the recovery. */
+    void lostSource() {
+        Gate back = cues.gate();
+        takeAway(primary, back);
+        changeSomeKeys();
+        back.open();
+        await(primary, State.JOINING);
+        Gate restart = cues.millis(10, 500);
+        copies.holders(key).stream()
+                .skip(1)
+                .forEach(node -> outages.crash(cast.server(node), outages.anyDisk(), restart));
+        keepBusy(4, 500);
+    }
+
     /** The slow router writes the key. That step of its copy arrives when the result is opened. */
     private Gate writeUntil(String step) {
+        Gate late = holdBack(step);
+        traffic.write(slow, key);
+        pass(20);
+        return late;
+    }
+
+    private Gate holdBack(String step) {
         Gate late = cues.gate();
         cues.before(
                 (wire, command) -> wire.program == slow.program() && command.isStep(step),
                 wire -> disturb.delayRequests(wire, late));
-        traffic.write(slow, key);
-        pass(20);
         return late;
     }
 

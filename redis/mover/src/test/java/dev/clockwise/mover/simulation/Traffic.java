@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ final class Traffic {
 
     /** The tokens that were set with an expiry. */
     final List<String> expiring = new ArrayList<>();
+
+    /** The keys of which a plain read promises nothing now. */
+    Predicate<String> unreliable = key -> false;
 
     final List<String> keys = new ArrayList<>(List.of("k1", "k2", "k3", "k4", "k5", "list1", "list2"));
     final List<String> errors = new ArrayList<>();
@@ -107,6 +111,10 @@ final class Traffic {
         visit(router, key, Visit::read);
     }
 
+    void pop(Cast.RunningRouter router, String list) {
+        visit(router, list, Visit::pop);
+    }
+
     /** Deletes a key, and forgets its history. */
     void beginAnew(String key) {
         histories.remove(key);
@@ -114,7 +122,11 @@ final class Traffic {
     }
 
     void flush() {
-        visit(world.oneOf(routers), "*", Visit::flush);
+        flush(world.oneOf(routers));
+    }
+
+    void flush(Cast.RunningRouter router) {
+        visit(router, "*", Visit::flush);
     }
 
     /** Notes what the owner of a key really holds. */
@@ -199,7 +211,9 @@ final class Traffic {
             expiring.add(token);
             client.ask("SET " + key + " " + token + " PXAT " + millis, reply -> {
                 wrote(Kind.SET, token, reply);
-                long end = reply instanceof Value.Error || promise != Promise.ONE_COPY ? KeyHistory.UNKNOWN : Math.max(due, world.nanoTime());
+                long end = reply instanceof Value.Error || promise != Promise.ONE_COPY
+                        ? KeyHistory.UNKNOWN
+                        : Math.max(due, world.nanoTime());
                 note(key, new Call(Kind.EXPIRE, token, due, end));
             });
         }
@@ -216,7 +230,7 @@ final class Traffic {
             });
         }
 
-        private void pop() {
+        void pop() {
             client.ask("BLPOP " + key + " 0.2", reply -> {
                 if (reply instanceof Value.Nothing) {
                     ran(Kind.READ, "");
@@ -281,7 +295,7 @@ final class Traffic {
             if (kind != Kind.READ || promise != Promise.PRIMARY_READS) {
                 last = new Call(kind, text, start, world.nanoTime(), last);
                 note(key, last);
-            } else if (version == store.newest().version()) {
+            } else if (version == store.newest().version() && !unreliable.test(key)) {
                 history(key).glimpse("at " + router, text, start, world.nanoTime());
             }
         }

@@ -34,7 +34,8 @@ final class Wire {
         socket.pipeline().addLast(handler);
         ChannelFuture unused = loop.register(socket);
         ChannelPromise connected = socket.newPromise();
-        if (!server.isRunning() || !program.refused.getOrDefault(server, Gate.opened()).isOpen()) {
+        if (!server.isRunning()
+                || !program.refused.getOrDefault(server, Gate.opened()).isOpen()) {
             closed = true;
             down.send(() -> loop.execute(() -> socket.refused(connected)));
             return connected;
