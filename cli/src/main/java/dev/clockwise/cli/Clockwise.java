@@ -1,5 +1,6 @@
 package dev.clockwise.cli;
 
+import dev.clockwise.cli.recover.RecoverCommand;
 import dev.clockwise.cli.adopt.AdoptCommand;
 import dev.clockwise.cli.audit.AuditCommand;
 import dev.clockwise.cli.balance.BalanceCommand;
@@ -99,7 +100,7 @@ public final class Clockwise implements Runnable {
                 new ExplainCommand(terminal),
                 new BalanceCommand(terminal),
                 new PlanCommand(terminal),
-                new MoveCommand(terminal),
+                new MoveCommand(terminal), new RecoverCommand(terminal),
                 new TopologyCommand(),
                 new AuditCommand(terminal),
                 new CompareCommand(terminal),

@@ -33,7 +33,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.adopt",
                         "dev.clockwise.cli.dialects",
                         "dev.clockwise.cli.up",
-                        "dev.clockwise.cli.move",
+                        "dev.clockwise.cli.move", "dev.clockwise.cli.recover",
                         "dev.clockwise.cli.password",
                         "dev.clockwise.cli"),
                 List.of(
@@ -78,7 +78,10 @@ class ArchitectureTest extends ModuleArchitecture {
                         "picocli"));
     }
 
-    /** Exceptions: check asks compare what a loss does, topology and move ask plan what moves, move asks up for servers. */
+    /**
+     * Exceptions: check asks compare what a loss does, topology and move ask plan what moves, move asks up for servers, and
+     * recover publishes as plan does and shows progress as move does.
+     */
     @Test
     void noVerbKnowsAnother() {
         slices().matching("dev.clockwise.cli.(*)")
@@ -89,6 +92,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
                 .ignoreDependency(resideInAnyPackage("..cli.topology"), resideInAnyPackage("..plan"))
                 .ignoreDependency(resideInAnyPackage("..cli.move"), resideInAnyPackage("..plan", "..up"))
+.ignoreDependency(resideInAnyPackage("..recover"), resideInAnyPackage("..plan", "..cli.move"))
                 .check(classes);
     }
 }

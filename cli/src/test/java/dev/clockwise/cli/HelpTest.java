@@ -30,9 +30,7 @@ class HelpTest {
                 "adopt",
                 "dialects",
                 "diff",
-                "move",
-                "audit",
-                "topology",
+                "move", "recover", "audit", "topology",
                 "up"
             })
     void everyVerbShowsExamples(String verb) {
@@ -67,7 +65,7 @@ class HelpTest {
         CommandRun run = CommandRun.of("completion");
         assertThat(run.code()).isZero();
         assertThat(run.text())
-                .contains("_complete_clockwise", "--nodes", "balance", "compare", "--json", "dialects", "--within");
+                .contains("_complete_clockwise", "--nodes", "balance", "compare", "--json", "dialects", "--within", "recover", "--replicas", "--repair");
     }
 
     @ParameterizedTest
@@ -118,9 +116,7 @@ class HelpTest {
                                 "",
                                 "up",
                                 "password",
-                                "move",
-                                "audit",
-                                "owner",
+                                "move", "recover", "audit", "owner",
                                 "explain",
                                 "balance",
                                 "plan",
@@ -195,7 +191,7 @@ class HelpTest {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(16)
+                .hasSize(17)
                 .allMatch(line -> line.endsWith("."), "ends as a sentence does");
     }
 

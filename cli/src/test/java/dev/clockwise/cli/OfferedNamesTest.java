@@ -89,12 +89,22 @@ class OfferedNamesTest {
                     "topology rollback 1 --force")) {
                 addJson(verb + " -t " + file);
             }
-            addAdmin(file);
-        }
+            addAdmin(file); }
+        addReplicated(Files.createDirectory(folder.resolve("replicated")));
         Path found = Files.write(Path.of("target", "offered-names.txt"), names);
         List<String> recorded = Files.readAllLines(SNAPSHOT);
         assertThat(names).as("an offered name must stay").containsAll(recorded);
         assertThat(recorded).as("new names: copy %s to %s", found, SNAPSHOT).containsAll(names);
+    }
+
+    private void addReplicated(Path folder) throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1)) {
+            for (String command : List.of("move -t %s --yes --replicas 2", "audit -t %s", "explain -t %s k", "topology show -t %s", "topology history -t %s")) {
+                addJson(command.replace("%s", site.file.toString()));
+            }
+            site.at("a", "FLUSHALL");
+            addJson("recover -t " + site.file + " --yes");
+        }
     }
 
     private void addHelp(String verb) {

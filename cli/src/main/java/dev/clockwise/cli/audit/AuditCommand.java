@@ -1,5 +1,8 @@
 package dev.clockwise.cli.audit;
 
+import dev.clockwise.mover.audit.Repair;
+import dev.clockwise.mover.audit.Divergence;
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NodeTrustOption;
@@ -29,15 +32,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "audit",
         description = {
-            "Counts the keys that lie on a Redis node that does not own them.",
-            "A change of the topology leaves such stray keys behind, and a later change can bring their old values back. Nothing is changed without --remove."
+            "Counts the keys that lie on a Redis node that does not own them, and compares replicas.",
+            "A change of the topology leaves such stray keys behind, and a later change can bring their old values back. Nothing is changed without --remove or --repair."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise audit -t topology.yaml",
             "  clockwise audit -t topology.yaml --remove",
+ "  clockwise audit -t topology.yaml --repair",
             "",
-            "Exit code 1 where stray keys are left or the budget ended the walk; 2 where a node could not be read or the removal was stopped. See docs/audit.md."
+            "Exit code 1 where stray keys or differing copies are left, a node is not in sync, or the budget ended the walk; 2 where a node could not be read, or the removal or repair was stopped. See docs/audit.md."
         })
 public final class AuditCommand implements Callable<Integer> {
     private final Terminal terminal;
@@ -58,10 +62,13 @@ public final class AuditCommand implements Callable<Integer> {
     @Option(names = "--remove", description = "Delete the stray keys, after asking.")
     private boolean remove;
 
+    @Option(names = "--repair", description = "Copy the keys whose replicas differ from their primaries, after asking.")
+    private boolean repair;
+
     @Option(names = "--yes", description = "Do not ask.")
     private boolean yes;
 
-    @Option(names = "--trust-file", description = "Remove even if no router confirms that it serves this topology.")
+    @Option(names = "--trust-file", description = "Remove or repair even if no router confirms that it serves this topology.")
     private boolean trusted;
 
     @Mixin
@@ -83,39 +90,66 @@ public final class AuditCommand implements Callable<Integer> {
             throw new Fault("--remove would delete the copies of a move (version " + revision.version() + " is "
                     + revision.state().word() + "): wait for its end; nothing was removed");
         }
+        if (repair) {
+            requireRepairable(revision);
+        }
         Topology topology = revision.topology();
         TopologyOptions.requireActive(topology);
         Placement placement = TopologyOptions.place(terminal, topology);
         try (Audit audit =
                 Phase.of(terminal, "walking the nodes", () -> Audit.walk(revision, placement, most, trust::addTo))) {
-            AuditReport report = new AuditReport(name.toString(), topology.epoch(), most, audit.counts());
+            AuditReport report = new AuditReport(name.toString(), revision, most, audit.counts(), audit.divergence());
             if (!json) {
                 terminal.printEvenUnread(() -> AuditText.print(report, terminal));
             }
             report.problems().forEach(terminal::warn);
-            Removal.Outcome outcome =
-                    remove && report.stray() > 0 ? remove(audit, revision, report) : new Removal.Outcome(0, 0, null);
-            return finish(report, outcome);
+            Repair.Outcome repaired = repair && report.copies().differing() > 0 ? repair(audit, report) : new Repair.Outcome(0, null);
+            Removal.Outcome outcome = remove && report.stray() > 0 && repaired.stopped() == null ? remove(audit, revision, report) : new Removal.Outcome(0, 0, null);
+            return finish(report, outcome, repaired);
+        }
+    }
+
+    private static void requireRepairable(Revision revision) {
+        if (revision.storedReplicas() == 1) {
+            throw new Fault("--repair needs a replicated topology: leave it out, or begin replication with clockwise move --replicas 2");
+        }
+        if (revision.state() != Revision.State.PLAIN) {
+            throw new Fault("--repair must wait for the end of a move (version " + revision.version() + " is " + revision.state().word() + "); nothing was repaired");
         }
     }
 
     private void checkOptions() {
-        if (!remove && (yes || trusted)) {
-            throw new Fault("--yes and --trust-file go with --remove: add that, or leave them out");
+        boolean changes = remove || repair;
+        String option = remove ? "--remove" : "--repair";
+        String unchanged = remove ? "; nothing was removed" : "; nothing was repaired";
+        if (!changes && (yes || trusted)) {
+            throw new Fault("--yes and --trust-file go with --remove or --repair: add that, or leave them out");
         }
-        if (remove && !yes && !terminal.typed()) {
-            throw new Fault("--remove asks first, and standard input is no terminal: add --yes; nothing was removed");
+        if (changes && !yes && !terminal.typed()) {
+            throw new Fault(option + " asks first, and standard input is no terminal: add --yes" + unchanged);
         }
         Path file = name.file();
-        if (remove && file != null && Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new Fault("--remove needs a regular file (was " + file
-                    + "): name the one that the routers serve; nothing was removed");
+        if (changes && file != null && Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new Fault(option + " needs a regular file (was " + file
+                    + "): name the one that the routers serve" + unchanged);
         }
     }
 
     private Removal.Outcome remove(Audit audit, Revision revision, AuditReport report) {
         try (Store store = Stores.open(name.withSecrets())) {
             return audit.removal(() -> holds(store, revision), trusted).run(() -> consents(report));
+        }
+    }
+
+    private Repair.Outcome repair(Audit audit, AuditReport report) {
+        Divergence copies = report.copies();
+        try (Store store = Stores.open(name.withSecrets())) {
+            return audit.repair().run(() -> holds(store, report.revision()), trusted, () -> {
+                if (copies.missingAtPrimary() > 0) {
+                    terminal.warn(AuditText.missingAtPrimary(copies));
+                }
+                return yes || terminal.confirms("Overwrite the replicas of " + Wording.plural(copies.differing(), "key") + " from the primaries?");
+            });
         }
     }
 
@@ -138,13 +172,19 @@ public final class AuditCommand implements Callable<Integer> {
         return yes || terminal.confirms("Delete " + Wording.plural(report.stray(), "stray key") + "?");
     }
 
-    private int finish(AuditReport report, Removal.Outcome outcome) {
+    private int finish(AuditReport report, Removal.Outcome outcome, Repair.Outcome repaired) {
+        if (!json && report.copies().differing() > 0 && repaired.stopped() == null) {
+            terminal.printEvenUnread(() -> terminal.line(repair ? Styled.bold("Repaired " + Wording.plural(repaired.repaired(), "key") + ".") : "Add --repair to make the replicas equal to their primaries."));
+        }
         if (json) {
-            terminal.printEvenUnread(() -> AuditJson.print(report, outcome, terminal));
+            terminal.printEvenUnread(() -> AuditJson.print(report, outcome, repaired, terminal));
         } else if (report.stray() > 0 && !remove) {
-            terminal.printEvenUnread(() -> terminal.line("Add --remove to delete them."));
-        } else if (report.stray() > 0 && outcome.stopped() == null) {
+            terminal.printEvenUnread(() -> terminal.line(report.isReplicated() ? "Add --remove to delete the stray keys." : "Add --remove to delete them."));
+        } else if (report.stray() > 0 && outcome.stopped() == null && repaired.stopped() == null) {
             terminal.printEvenUnread(() -> AuditText.printRemoval(report, outcome, terminal));
+        }
+        if (repaired.stopped() != null) {
+            throw new Fault(repaired.stopped() + "; " + Wording.plural(repaired.repaired(), "key was", "keys were") + " repaired before that");
         }
         if (outcome.stopped() != null) {
             throw new Fault(outcome.stopped() + "; " + Wording.plural(outcome.removed(), "key was", "keys were")
@@ -153,6 +193,7 @@ public final class AuditCommand implements Callable<Integer> {
         if (!report.problems().isEmpty()) {
             return Exit.FAULT;
         }
-        return report.isComplete() && outcome.gone() == report.stray() ? Exit.FINE : Exit.FOUND;
+        boolean clean = outcome.gone() == report.stray() && repaired.repaired() == report.copies().differing();
+ return report.isComplete() && clean ? Exit.FINE : Exit.FOUND;
     }
 }

@@ -1,5 +1,8 @@
 package dev.clockwise.cli.audit;
 
+import dev.clockwise.mover.audit.Repair;
+import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.mover.audit.Removal;
@@ -9,9 +12,9 @@ import dev.clockwise.topology.json.Json;
 final class AuditJson {
     private AuditJson() {}
 
-    static void print(AuditReport report, Removal.Outcome outcome, Terminal terminal) {
+    static void print(AuditReport report, Removal.Outcome outcome, Repair.Outcome repair, Terminal terminal) {
         try (Json json = new Json(terminal.out())) {
-            json.object(() -> json.text("name", report.name())
+            json.object(() -> { json.text("name", report.name())
                     .number("epoch", report.epoch())
                     .number("budget", report.budget())
                     .flag("complete", report.isComplete())
@@ -19,9 +22,20 @@ final class AuditJson {
                     .number("stray", report.stray())
                     .number("onlyCopies", report.onlyCopies())
                     .number("removed", outcome.removed())
-                    .text("stopped", outcome.stopped())
-                    .array("servers", report.servers(), server -> server(server, json)));
+                    .text("stopped", repair.stopped() == null ? outcome.stopped() : repair.stopped())
+                    .array("servers", report.servers(), server -> server(server, json));
+ if (report.isReplicated()) { json.object("copies", () -> copies(report.copies(), repair, json)); } else { json.nothing("copies"); }
+ SyncState.write(report.revision(), json); });
         }
+    }
+
+    private static void copies(Divergence copies, Repair.Outcome repair, Json json) {
+        json.number("compared", copies.compared())
+                .number("differing", copies.differing())
+                .number("missingAtPrimary", copies.missingAtPrimary())
+                .number("unconfirmed", copies.unconfirmed())
+                .number("repaired", repair.repaired())
+                .array("examples", copies.examples(), json::text);
     }
 
     private static void server(Audit.Count server, Json json) {

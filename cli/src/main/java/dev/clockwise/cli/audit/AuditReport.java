@@ -1,11 +1,37 @@
 package dev.clockwise.cli.audit;
 
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.mover.audit.Audit.Count;
 import java.util.List;
 import java.util.Objects;
 
-/** What {@code audit} found, before any removal. */
-record AuditReport(String name, long epoch, int budget, List<Count> servers) {
+/** What {@code audit} found, before any removal or repair. */
+record AuditReport(String name, Revision revision, int budget, List<Count> servers, Divergence copies) {
+
+    long epoch() {
+        return revision.topology().epoch();
+    }
+
+    boolean isReplicated() {
+        return revision.storedReplicas() > 1;
+    }
+
+    List<Member> notInSync() {
+        return revision.replication().map(Replication::notInSync).orElse(List.of());
+    }
+
+    /** Such a server is not asked. */
+    boolean isOutOfSync(Count server) {
+        return notInSync().stream().anyMatch(member -> !member.isJoining() && server.ids().contains(member.id()));
+    }
+
+    boolean exceedsBudget() {
+        return servers.stream().anyMatch(server -> !server.complete() && !isOutOfSync(server));
+    }
+
     long seen() {
         return servers.stream().mapToLong(Count::seen).sum();
     }
@@ -19,7 +45,7 @@ record AuditReport(String name, long epoch, int budget, List<Count> servers) {
     }
 
     boolean isComplete() {
-        return servers.stream().allMatch(Count::complete);
+        return servers.stream().allMatch(Count::complete) && notInSync().isEmpty() && copies.unconfirmed() == 0;
     }
 
     List<String> problems() {

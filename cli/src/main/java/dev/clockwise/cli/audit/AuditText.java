@@ -1,5 +1,7 @@
 package dev.clockwise.cli.audit;
 
+import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
@@ -19,7 +21,7 @@ final class AuditText {
             table.row(
                     String.join(" = ", server.ids()),
                     Wording.count(server.seen()),
-                    server.problem() != null ? "failed" : server.complete() ? "all" : "part",
+                    seen(report, server),
                     Wording.count(server.stray()),
                     Wording.count(server.onlyCopies()),
                     Wording.cut(String.join(", ", server.examples()), 48));
@@ -28,15 +30,42 @@ final class AuditText {
         terminal.line();
         terminal.line(Styled.bold(Wording.plural(report.stray(), "stray key") + " among "
                 + Wording.plural(report.seen(), "key") + " (counted)"));
-        if (!report.isComplete()) {
+        if (report.exceedsBudget()) {
             terminal.line("Not all keys were seen: "
                     + (report.problems().isEmpty()
                             ? "raise --budget (was " + Wording.plural(report.budget(), "key") + " on each server)."
                             : Wording.plural(report.problems().size(), "server") + " could not be read."));
         }
         if (report.stray() > 0) {
-            terminal.line("A stray key lies where its owner is not. A later change can bring its old value back.");
+            terminal.line((report.isReplicated() ? "A stray key lies on a node that is none of its holders." : "A stray key lies where its owner is not.")
+                    + " A later change can bring its old value back.");
         }
+        if (report.isReplicated()) {
+            printCopies(report, terminal);
+        }
+    }
+
+    private static String seen(AuditReport report, Count server) {
+        if (report.isOutOfSync(server)) {
+            return "none";
+        }
+        return server.problem() != null ? "failed" : server.complete() ? "all" : "part";
+    }
+
+    private static void printCopies(AuditReport report, Terminal terminal) {
+        Divergence copies = report.copies();
+        terminal.line(Styled.bold(Wording.plural(copies.differing(), "key differs", "keys differ") + " between in-sync copies, among "
+                + Wording.count(copies.compared()) + " compared"));
+        copies.examples().forEach(example -> terminal.line("  " + example));
+        if (copies.unconfirmed() > 0) {
+            terminal.line(Wording.count(copies.unconfirmed()) + " more may differ: run the audit again after a repair.");
+        }
+        report.notInSync().forEach(member -> terminal.line(Styled.warning("Not compared: " + member.id() + " is " + SyncState.of(member) + ".")));
+    }
+
+    static String missingAtPrimary(Divergence copies) {
+        return "warning: " + Wording.plural(copies.missingAtPrimary(), "key exists", "keys exist")
+                + " only at replicas, so a repair deletes the value for good";
     }
 
     static String onlyCopies(AuditReport report) {

@@ -112,7 +112,7 @@ public final class CheckCommand implements Callable<Integer> {
         KeyReport accesses = keys == null ? null : count(KeySource.of(keys, raw), placement, shares);
         CheckInput input = new CheckInput(topology.words(), placement, shares, wanted, used, sizeOf, accesses, null);
         CheckReport report =
-                Phase.of(terminal, "checking", () -> CheckReport.of(named.name(), input.withLoad(loadOf), accept));
+                Phase.of(terminal, "checking", () -> CheckReport.of(named, input.withLoad(loadOf), accept));
         if (json) {
             CheckJson.print(report, terminal);
         } else {

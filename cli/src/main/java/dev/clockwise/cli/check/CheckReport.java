@@ -1,5 +1,6 @@
 package dev.clockwise.cli.check;
 
+import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.Balance;
 import dev.clockwise.Topology;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param topology the topology
  * @param balance its shares
  * @param findings what was found
+ * @param hints what is worth knowing, and does not count
  * @param accepted the findings that the operator accepts
  * @param keys the accesses; null without {@code --keys}
  * @param load the measured load; null without {@code --load}
@@ -22,16 +24,15 @@ record CheckReport(
         String name,
         Topology topology,
         Balance balance,
-        List<Finding> findings,
-        Set<FindingName> accepted,
+        List<Finding> findings, List<String> hints, Set<FindingName> accepted,
         @Nullable KeyReport keys,
         @Nullable LoadReport load) {
 
     /** Runs all checks. */
-    static CheckReport of(String name, CheckInput input, Set<FindingName> accepted) {
-        List<Finding> findings = new ArrayList<>();
+    static CheckReport of(NamedTopology named, CheckInput input, Set<FindingName> accepted) {
+        List<Finding> findings = new ArrayList<>(ReplicationCheck.findings(named.revision(), input.options()));
         Check.all().forEach(check -> findings.addAll(check.findings(input)));
-        return new CheckReport(name, input.topology(), input.balance(), findings, accepted, input.keys(), input.load());
+        return new CheckReport(named.name(), input.topology(), input.balance(), findings, ReplicationCheck.hints(named.revision(), input.options()), accepted, input.keys(), input.load());
     }
 
     boolean isAccepted(Finding finding) {

@@ -51,8 +51,7 @@ final class CopiesCheck implements Check {
                 "1 copy of each key: losing a node loses up to " + Wording.percent(largest) + " of them",
                 1,
                 "at least 2 copies of what cannot be fetched again",
-                "accept it for a cache, or set replicas: 2 and write the copies in your own code;"
-                        + " clockwise up does not make copies yet");
+                "accept it for a cache, or replicate Redis nodes with clockwise move --replicas 2");
     }
 
     private static void addZones(List<Finding> findings, int copies, List<Node> active) {

@@ -18,6 +18,8 @@ public enum FindingName {
     ONE_ZONE("all copies of a key may lie in one zone, or no zones are named"),
     COPIES_OVER_NODES("more copies are asked for than there are active nodes"),
     COPIES_OVER_ZONES("more copies are asked for than there are zones"),
+    NOT_IN_SYNC("nodes of a replicated topology are out of sync, or are being refilled"),
+    REPLICATION_MISFIT("a replicated topology was changed without a move, so routers refuse it"),
     EQUAL_WEIGHTS("the weights are equal, but the machines are not (--size)"),
     WEIGHTS_UNLIKE_SIZES("the weights do not follow the sizes of the machines (--size)"),
     VANISHING_WEIGHT("a weight asks for less than a point or slot, or its node gets nothing"),

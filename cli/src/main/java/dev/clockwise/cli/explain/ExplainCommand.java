@@ -1,5 +1,6 @@
 package dev.clockwise.cli.explain;
 
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.Explanation;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.Arguments;
@@ -57,16 +58,29 @@ public final class ExplainCommand implements Callable<Integer> {
         NamedTopology named = topology.read(terminal);
         Placement placement = TopologyOptions.place(terminal, named.topology());
         int listed = copies.orReplicasOf(named.topology());
-        Explanation explanation = position
-                ? placement.explainAt(Arguments.position(placement, key), listed)
-                : placement.explain(Arguments.bytes(key), listed);
+        Explanation explanation = explain(placement, listed);
+        Holders holders = Holders.of(named.revision(), stored -> explain(placement, stored).owners());
         if (json) {
             try (Json document = new Json(terminal.out())) {
-                document.object(() -> ExplanationJson.write(document, explanation));
+                document.object(() -> {
+                    ExplanationJson.write(document, explanation);
+                    if (holders == null) {
+                        document.nothing("replication");
+                    } else {
+                        document.object("replication", () -> holders.write(document));
+                    }
+                });
             }
         } else {
-            new ExplainText(terminal).print(named.name(), explanation);
+            new ExplainText(terminal).print(named.name(), explanation, holders);
+        }
+        if (!named.revision().replicationFits()) {
+            terminal.warn("warning: " + SyncState.MISFIT);
         }
         return explanation.owners().isEmpty() ? Exit.FOUND : Exit.FINE;
+    }
+
+    private Explanation explain(Placement placement, int listed) {
+        return position ? placement.explainAt(Arguments.position(placement, key), listed) : placement.explain(Arguments.bytes(key), listed);
     }
 }

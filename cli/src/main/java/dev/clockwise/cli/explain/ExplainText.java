@@ -1,5 +1,8 @@
 package dev.clockwise.cli.explain;
 
+import dev.clockwise.topology.document.Member;
+import org.jspecify.annotations.Nullable;
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.Explanation;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
@@ -26,7 +29,7 @@ final class ExplainText {
         this.terminal = terminal;
     }
 
-    void print(String name, Explanation explanation) {
+    void print(String name, Explanation explanation, @Nullable Holders holders) {
         Topology asked = explanation.topology();
         Space space = explanation.keyHash().space();
         byte[] bytes = explanation.key();
@@ -70,9 +73,21 @@ final class ExplainText {
                             + Wording.plural(owners.size(), "node") + " in " + Wording.plural(owners.zones(), "zone")
                             + " were found"));
         }
-        row("nodes", nodeStates(asked));
+        if (holders != null) { printHolders(holders); }
+ row("nodes", nodeStates(asked));
         row("topology", name + ", epoch " + asked.epoch() + ", " + asked.rule().type());
         row("", "placement " + asked.placementFingerprint() + ", document " + asked.documentFingerprint());
+    }
+
+    private void printHolders(Holders holders) {
+        Member primary = holders.primary().orElse(null);
+        row("primary", primary == null ? Styled.warning("none, because no copy is in sync: run clockwise recover") : primary.id() + ", " + SyncState.of(primary));
+        for (Member member : holders.members()) {
+            if (!member.equals(primary)) {
+                String text = member.id() + ", " + SyncState.of(member);
+                row("replica", member.isInSync() ? text : Styled.warning(text));
+            }
+        }
     }
 
     /** Which bytes of the key were hashed, where the rule has a hash tag. */

@@ -104,8 +104,8 @@ class CopiesCheckTest {
     }
 
     @Test
-    void theAdviceToKeepCopiesSaysThatUpMakesNone() {
+    void theAdviceToKeepCopiesNamesTheMove() {
         assertThat(Inputs.of(RingRule.NATIVE, "a", "b").findings(CHECK).get(0).remedy())
-                .contains("replicas: 2", "clockwise up does not make copies yet");
+                .contains("clockwise move --replicas 2");
     }
 }

@@ -1,5 +1,11 @@
 package dev.clockwise.mover.audit;
 
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fence.ReservedKeys;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import dev.clockwise.topology.document.Member;
+import java.util.Optional;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
@@ -21,7 +27,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk over the servers of a topology that finds stray keys: keys whose owner is another server. It holds its connections
+ * A walk over the servers of a topology that finds stray keys: keys of which the server is no holder. Under replication it also compares
+ * the in-sync copies. It holds its connections
  * and the stray keys until it is closed. Its methods wait. Not thread-safe.
  */
 public final class Audit implements AutoCloseable {
@@ -34,6 +41,12 @@ public final class Audit implements AutoCloseable {
     private final Revision revision;
     private final Placement placement;
     private final Nodes nodes;
+
+    /** Null without replication. */
+    private final @Nullable Membership membership;
+
+    private final Set<String> notInSync;
+ private final CopyComparison comparison;
     private final List<Server> servers = new ArrayList<>();
     private final Map<String, Server> byNode = new HashMap<>();
     private long room = MOST_BYTES;
@@ -44,9 +57,9 @@ public final class Audit implements AutoCloseable {
      * @param ids the nodes that are this server; usually one
      * @param seen so many keys were looked at
      * @param stray so many of them belong to another server
-     * @param onlyCopies so many stray keys were not found at their owner
+     * @param onlyCopies so many stray keys were not found at their primary
      * @param examples the first stray keys, escaped for people
-     * @param complete whether all keys were looked at
+     * @param complete whether all keys were looked at. A node that is out of sync is not asked
      * @param problem why the server could not be read; else null
      */
     public record Count(
@@ -67,6 +80,9 @@ public final class Audit implements AutoCloseable {
         @Nullable
         String problem;
 
+        /** It may be dead, and a refill replaces its keys anyway. */
+        boolean outOfSync;
+
         private @Nullable String runId;
         private long stray;
         private long onlyCopies;
@@ -79,10 +95,10 @@ public final class Audit implements AutoCloseable {
             return nodes.stream().anyMatch(Node::isActive);
         }
 
-        /** Does something with the server, unless it has failed before. */
-        private void attempt(Runnable work) {
+        /** Does something with the server, unless it is out of sync or has failed before. */
+        void attempt(Runnable work) {
             try {
-                if (problem == null) {
+                if (problem == null && !outOfSync) {
                     work.run();
                 }
             } catch (MoveException e) {
@@ -106,7 +122,10 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    private Audit(Revision revision, Placement placement, Nodes nodes) {
+    private Audit(Revision revision, Placement placement, @Nullable Membership membership, Nodes nodes) {
+        this.membership = membership;
+ this.notInSync = revision.replication().stream().flatMap(section -> section.notInSync().stream()).map(Member::id).collect(Collectors.toSet());
+        this.comparison = new CopyComparison(nodes, key -> holders(key, true));
         this.revision = revision;
         this.placement = placement;
         this.nodes = nodes;
@@ -117,14 +136,17 @@ public final class Audit implements AutoCloseable {
      *
      * @param budget the walk leaves a server when it has seen so many keys there
      * @param options changes how nodes are reached
-     * @throws IllegalArgumentException if a node has no Redis address
+     * @throws IllegalArgumentException if a node has no Redis address, or the replication section does not fit
      */
     public static Audit walk(Revision revision, Placement placement, long budget, UnaryOperator<NodeOptions> options) {
         Topology topology = placement.topology();
-        Audit audit = new Audit(revision, placement, Nodes.open(topology.nodes(), revision.version(), options));
+        Membership membership = revision.storedReplicas() > 1 ? Membership.of(revision) : null;
+ Audit audit = new Audit(revision, placement, membership, Nodes.open(topology.nodes(), revision.version(), options));
         try {
             audit.identify();
             audit.servers.forEach(server -> server.attempt(() -> audit.scan(server, budget)));
+            audit.comparison.confirm();
+            audit.checkStates();
             return audit;
         } catch (RuntimeException e) {
             audit.close();
@@ -136,6 +158,7 @@ public final class Audit implements AutoCloseable {
         List<Server> all = placement.topology().nodes().stream()
                 .map(node -> new Server(new BlockingNodeClient(nodes, node, Long.MAX_VALUE)))
                 .toList();
+        all.forEach(server -> server.outOfSync = member(server.client.node()).filter(member -> member.state() == Member.State.OUT_OF_SYNC).isPresent());
         BlockingNodeClient.each(
                 all, server -> server.attempt(() -> server.runId = server.client.field("server", "run_id")));
         Map<String, Server> byRunId = new HashMap<>();
@@ -149,12 +172,48 @@ public final class Audit implements AutoCloseable {
         }
     }
 
+    private Optional<Member> member(Node node) {
+        return membership == null ? Optional.empty() : membership.section().member(node.id());
+    }
+
+    /** The servers of a key's preference list, or only those that are in sync. */
+    private List<Server> holders(byte[] key, boolean inSync) {
+        return placement.owners(key, revision.storedReplicas()).stream()
+                .filter(node -> !inSync || !notInSync.contains(node.id()))
+                .map(node -> Objects.requireNonNull(byNode.get(node.id())))
+                .distinct()
+                .toList();
+    }
+
+    /** The copies at a server prove nothing if it was flushed, or if routers have gone on to another version. */
+    private void checkStates() {
+        boolean differ = divergence().differing() > 0;
+        for (Server server : servers) {
+            member(server.client.node()).filter(Member::isInSync).ifPresent(member -> server.attempt(() -> {
+                String name = "node " + server.client.node().quotedId();
+                if (!state(server, "incarnation").equals(member.incarnation())) {
+                    throw new MoveException(name + " has restarted or was flushed: wait for its refill, or run clockwise recover");
+                }
+                String seen = state(server, "version");
+                if (differ && seen.matches("[0-9]{1,19}") && Long.parseUnsignedLong(seen) > revision.version()) {
+                    throw new MoveException(name + " has seen a version above " + revision.version() + ", so the differences may be false: run the audit again");
+                }
+            }));
+        }
+    }
+
+    private static String state(Server server, String field) {
+        return server.client.ask("HGET", ReservedKeys.REPLICATION, field).toString();
+    }
+
     private void scan(Server server, long budget) {
         while (server.client.hasKeys(budget)) {
             Map<Server, List<byte[]>> byOwner = new HashMap<>();
-            for (byte[] key : server.client.nextKeys()) {
-                Server owner = byNode.get(placement.owner(key).id());
-                if (owner != null && !owner.equals(server) && remember(server, key)) {
+            List<byte[]> page = server.client.nextKeys();
+            for (byte[] key : page) {
+                List<Server> holders = holders(key, false);
+                if (!holders.isEmpty() && !holders.contains(server) && remember(server, key)) {
+                    Server owner = holders(key, true).stream().findFirst().orElse(holders.get(0));
                     byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(key);
                 }
             }
@@ -163,6 +222,9 @@ public final class Audit implements AutoCloseable {
                 server.onlyCopies += keys.size();
                 owner.attempt(() -> server.onlyCopies -= owner.client.number(owner.client.ask("EXISTS", keys)));
             });
+            if (membership != null) {
+                comparison.add(server, page);
+            }
         }
     }
 
@@ -178,6 +240,16 @@ public final class Audit implements AutoCloseable {
         return servers.stream().map(Server::count).toList();
     }
 
+    /** How the in-sync copies differ. */
+    public Divergence divergence() {
+        return comparison.result();
+    }
+
+    /** The repair of the keys whose copies differ. It has not begun. The topology must be replicated. */
+    public Repair repair() {
+        return new Repair(nodes, Objects.requireNonNull(membership), holder -> Objects.requireNonNull(byNode.get(holder.node().id())), comparison.differing());
+    }
+
     /**
      * The removal of the stray keys that were found. It has not begun.
      *
@@ -185,7 +257,7 @@ public final class Audit implements AutoCloseable {
      * @param trusted whether to go on where no router confirms the topology. A router that contradicts always stops it.
      */
     public Removal removal(BooleanSupplier unchanged, boolean trusted) {
-        return new Removal(revision, servers, unchanged, trusted);
+        return new Removal(revision, servers.stream().filter(server -> !server.outOfSync).toList(), unchanged, trusted);
     }
 
     @Override

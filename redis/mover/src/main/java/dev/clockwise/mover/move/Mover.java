@@ -96,10 +96,14 @@ public final class Mover implements AutoCloseable {
     /**
      * Finds what a recovery of a replicated topology would lose. It changes no key and publishes nothing.
      *
-     * @throws MoveException if the topology is not replicated, or a node does not answer
+     * @throws IllegalStateException if the topology is not replicated, or a node does not answer
      */
     public Loss surveyLoss() {
-        return new Recovery(Job.of(source, environment, options, waits)).survey();
+        try {
+            return new Recovery(Job.of(source, environment, options, waits)).survey();
+        } catch (MoveException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
     }
 
     /**

@@ -1,0 +1,38 @@
+package dev.clockwise.cli.explain;
+
+import java.util.function.IntFunction;
+import java.util.Optional;
+import dev.clockwise.topology.document.Revision;
+import java.util.List;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.json.Json;
+import org.jspecify.annotations.Nullable;
+import dev.clockwise.PreferenceList;
+import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.topology.document.Replication;
+
+/**
+ * The nodes that store a key of a replicated topology.
+ *
+ * @param members in the order of the key's preference list
+ */
+record Holders(List<Member> members) {
+
+    /** Null if the topology is not replicated. {@code list} gives so many nodes of the key's preference list. */
+    static @Nullable Holders of(Revision revision, IntFunction<PreferenceList> list) {
+        if (revision.storedReplicas() == 1 || !revision.replicationFits()) {
+            return null;
+        }
+        Replication section = revision.replication().orElseThrow();
+        return new Holders(list.apply(section.replicas()).stream().flatMap(node -> section.member(node.id()).stream()).toList());
+    }
+
+    /** The first that is in sync. */
+    Optional<Member> primary() {
+        return members.stream().filter(Member::isInSync).findFirst();
+    }
+
+    void write(Json json) {
+        json.text("primary", primary().map(Member::id).orElse(null)).array("holders", members, member -> SyncState.write(member, json));
+    }
+}

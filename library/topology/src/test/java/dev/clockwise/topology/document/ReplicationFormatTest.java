@@ -1,0 +1,99 @@
+package dev.clockwise.topology.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.EnumSet;
+import java.util.Collections;
+import java.time.Instant;
+import dev.clockwise.Node;
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.nio.file.Path;
+import dev.clockwise.Topology;
+import java.util.List;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Optional;
+
+/** Reading and writing the field {@code replication}. */
+class ReplicationFormatTest {
+
+    private static final Topology TOPOLOGY = Topology.of(Node.of("007"), Node.of("a: \"b\""), Node.of("c")).withReplicas(2);
+    private static final Replication SECTION = Replication.of(
+            TOPOLOGY, 2, List.of(Member.inSync("c", "1e3", 4), Member.inSync("007", "12345678", 4), Member.inSync("a: \"b\"", "0a-1", 4)));
+    private static final Revision CALM = Revision.of(4, TOPOLOGY).withReplication(Optional.of(SECTION));
+
+    @ParameterizedTest
+    @EnumSource
+    void eachStateReadsAsItWasWritten(DocumentFormat format) {
+        List<Revision> all = new ArrayList<>(List.of(CALM));
+        for (Member.State state : EnumSet.complementOf(EnumSet.of(Member.State.IN_SYNC))) {
+            for (Member.Missing missing : EnumSet.complementOf(EnumSet.of(Member.Missing.NOTHING))) {
+                all.add(CALM.thenMembers(SECTION.with(new Member("c", "1e3", state, Long.MAX_VALUE, missing))));
+            }
+        }
+        Revision copying = CALM.thenCopying(TOPOLOGY.minus("c")).withReplication(Optional.of(SECTION.movingTo(SECTION.members().subList(0, 2))));
+        all.add(copying);
+        all.add(copying.thenHolding(Instant.EPOCH).thenSwitched());
+
+        for (Revision revision : all) {
+            Revision read = parse(TopologyDocument.write(revision, format));
+            assertThat(read).isEqualTo(revision);
+            assertThat(read.replicationFits()).isTrue();
+        }
+    }
+
+    @Test
+    void theExampleOfTheFormatFitsAndIsWrittenAsItStands() throws IOException {
+        String page = Files.readString(Path.of("..", "..", "docs", "formats", "topology-v1.md"));
+        String example = page.substring(page.indexOf("## Replication")).split("```(yaml\n)?", -1)[1];
+
+        assertThat(parse(example).replicationFits()).isTrue();
+        assertThat(TopologyDocument.write(parse(example), DocumentFormat.YAML)).isEqualTo(example);
+    }
+
+    @Test
+    void aSectionFitsOnlyItsPlacementAndItsActiveNodes() {
+        assertThat(CALM.then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1"))).replicationFits()).isTrue();
+        for (Topology other : List.of(TOPOLOGY.minus("c"), TOPOLOGY.withReplicas(3), TOPOLOGY.with(Node.of("c").withWeight(2)))) {
+            assertThat(CALM.then(other).replicationFits()).isFalse();
+        }
+        Replication twice = Replication.of(TOPOLOGY, 2, Collections.nCopies(3, SECTION.members().get(0)));
+        assertThat(CALM.withReplication(Optional.of(twice)).replicationFits()).isFalse();
+    }
+
+    /** The first match in the section is replaced. The quotes of JSON's names are optional in the patterns. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "in-sync | insync | state must be",
+                "in-sync | joining | does not fit missing",
+                "12345678 | ABC | incarnation must be 1 to 64",
+                "(since\"?:) 4 | $1 -1 | since must be an integer",
+                "(replicas\"?:) 2 | $1 0 | replicas must be an integer from 1 to 64",
+                "since | sinse | unknown field",
+                "members | next | members",
+                ", \"?since\"?: 4 | '' | since"
+            })
+    void badInputGetsOneLineWithItsPlace(String pattern, String replacement, String message) {
+        for (DocumentFormat format : DocumentFormat.values()) {
+            String good = TopologyDocument.write(CALM, format);
+            int start = good.indexOf("replication");
+            String bad = good.substring(0, start) + good.substring(start).replaceFirst(pattern, replacement);
+
+            assertThatThrownBy(() -> parse(bad))
+                    .isInstanceOf(DocumentException.class)
+                    .hasMessageMatching("t:\\d+:\\d+: .*")
+                    .hasMessageContaining(message);
+        }
+    }
+
+    private static Revision parse(String document) {
+        return TopologyDocument.parseRevision(document.getBytes(StandardCharsets.UTF_8), "t");
+    }
+}
