@@ -97,7 +97,7 @@ class ReplicationTrialTest {
             try (Store opened = Stores.open(store)) {
                 StoreSource.create(
                         opened,
-                        Revision.of(1, Topology.of(SlotsRule.NATIVE.withTag(HashTag.BRACES), nodes)),
+                        Revision.of(1, Topology.of(SlotsRule.of(SlotsRule.NATIVE.keyHash().withTag(HashTag.BRACES), 16), nodes)),
                         "first",
                         false);
             }
