@@ -46,7 +46,7 @@ class ReplicatedDocumentTest {
     }
 
     private static Revision replicated(Topology topology) {
-        List<Member> members = topology.nodes().stream().map(node -> Member.inSync(node.id(), "i-" + node.id(), 5)).toList();
+        List<Member> members = topology.nodes().stream().map(node -> Member.inSync(node.id(), "i-" + node.id().charAt(0), 5)).toList();
         return Revision.of(5, topology).withReplication(Optional.of(Replication.of(topology, 2, members)));
     }
 
