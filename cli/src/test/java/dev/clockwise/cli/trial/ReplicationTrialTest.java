@@ -6,6 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.testkit.Ensemble;
@@ -97,7 +98,8 @@ class ReplicationTrialTest {
             try (Store opened = Stores.open(store)) {
                 StoreSource.create(
                         opened,
-                        Revision.of(1, Topology.of(SlotsRule.of(SlotsRule.NATIVE.keyHash().withTag(HashTag.BRACES), 16), nodes)),
+                        Revision.of(
+                                1, Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes)),
                         "first",
                         false);
             }

@@ -3,7 +3,6 @@ package dev.clockwise.router.node;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One turn of an event loop: it reads all that has arrived, and then flushes. Used in that loop.
@@ -15,7 +14,7 @@ public final class LoopFlush implements Runnable {
 
     private final EventLoop loop;
     private final List<Outgoing> dirty = new ArrayList<>();
-    private @Nullable Runnable last;
+    private final List<Runnable> last = new ArrayList<>();
     private boolean scheduled;
     private long begun;
 
@@ -32,9 +31,9 @@ public final class LoopFlush implements Runnable {
         begin();
     }
 
-    /** Runs a task once, just before this turn's flush. What it sends leaves with the rest. There is room for one task. */
+    /** Runs a task once, just before this turn's flush. What it sends leaves with the rest.  */
     public void beforeFlush(Runnable task) {
-        last = task;
+        last.add(task);
         begin();
     }
 
@@ -54,10 +53,10 @@ public final class LoopFlush implements Runnable {
 
     @Override
     public void run() {
-        for (Runnable task = last; task != null; task = last) {
-            last = null;
-            task.run();
+        for (int i = 0; i < last.size(); i++) {
+            last.get(i).run();
         }
+        last.clear();
         scheduled = false;
         for (int i = 0; i < dirty.size(); i++) {
             dirty.get(i).flush();

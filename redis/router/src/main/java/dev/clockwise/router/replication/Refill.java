@@ -106,7 +106,7 @@ public final class Refill {
                             ? scanAll(live, false)
                             : scanAll(refilled, true).thenCompose(done -> scanAll(live, false));
                 })
-                .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(done))
+                .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(null))
                 .thenAccept(result::complete));
         return result;
     }

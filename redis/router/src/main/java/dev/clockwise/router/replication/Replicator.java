@@ -163,8 +163,10 @@ public final class Replicator implements TableWatcher {
         if (batch == null || batch.run().under().version() != under.version()) {
             Batch older = batch;
             batch = new Batch(enter(connection, under), connection, new LinkedHashMap<>());
+            if (batches.isEmpty()) {
+                loop.flush().beforeFlush(flush);
+            }
             batches.put(connection, batch);
-            loop.flush().beforeFlush(flush);
             if (older != null) {
                 loop.loop().execute(() -> take(older));
             }

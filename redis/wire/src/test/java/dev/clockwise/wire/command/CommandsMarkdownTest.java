@@ -45,6 +45,7 @@ class CommandsMarkdownTest {
             | `OVERLOADED` | too many calls wait for the node, or the router has [no room](limits.md): nothing was sent | yes, after a moment |
             | `TOOLARGE` | the command was carried out, but the router has [no room](limits.md) for its reply | a read, in smaller parts |
             | `OUTCOMEUNKNOWN` | it was sent, and then the connection was lost, or no reply came in time (`timeouts.reply`): nobody knows whether it was done. A read whose connection is lost is tried once more first | where doing it twice does no harm: `SET` yes, `INCR` no |
+            | `NOREPLICAS`, `KEYTOOLARGE` | [replication](replication.md#commands) refuses the write: nothing was sent | when the nodes are back; with a smaller key |
             | `CROSSNODE` | its keys are at several nodes: nothing was sent | no: give the keys one hash tag, or send a command for each |
             | `BUSY` | the node runs a script: nothing was done | yes, when the script has ended |
             | `TRYAGAIN` | a [move](router.md#during-a-move) held it too long, or the router learned of the move too late: nothing was done | yes, after a moment |
