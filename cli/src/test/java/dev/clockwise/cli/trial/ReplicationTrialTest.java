@@ -87,7 +87,7 @@ class ReplicationTrialTest {
             this.binary = binary;
             this.replicas = replicas;
             etcd = site.own(Ensemble.start("etcd", 1));
-            store = etcd.name("fleet");
+            store = etcd.name("/fleet");
             List<Node> nodes = new ArrayList<>();
             for (int port : site.startServers(binary)) {
                 proxies.add(site.own(FaultProxy.start(port)));

@@ -31,7 +31,7 @@ public final class LoopFlush implements Runnable {
         begin();
     }
 
-    /** Runs a task once, just before this turn's flush. What it sends leaves with the rest.  */
+    /** Runs a task once, just before this turn's flush. What it sends leaves with the rest. */
     public void beforeFlush(Runnable task) {
         last.add(task);
         begin();
