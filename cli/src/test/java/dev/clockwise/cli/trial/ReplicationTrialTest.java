@@ -137,8 +137,7 @@ class ReplicationTrialTest {
                 awaitAllInSync();
                 ledger.awaitWrites(ports.subList(1, 2));
             }
-            Program audit = site.startClockwise("audit", "-t", store, "--repair", "--yes");
-            Program.until("the end of the audit", () -> !audit.isAlive());
+            site.startClockwise("audit", "-t", store, "--repair", "--yes").awaitSuccess();
             assertThat(differences()).isEmpty();
             ledger.verify(ports.get(1));
         }
