@@ -83,7 +83,10 @@ public final class Server implements AutoCloseable {
                 cluster.name(),
                 cluster.listen(),
                 1,
-                FleetOptions.of(nodes(cluster)).withPolicy(cluster.policy()).withChecks(cluster.checks()),
+                FleetOptions.of(nodes(cluster))
+                        .withPolicy(cluster.policy())
+                        .withChecks(cluster.checks())
+                        .withReplication(cluster.replication()),
                 cluster.rerouteTtl(),
                 front);
     }

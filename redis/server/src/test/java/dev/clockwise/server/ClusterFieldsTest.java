@@ -9,6 +9,7 @@ import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -68,6 +69,15 @@ class ClusterFieldsTest {
                 .until(() -> site.server().clusters().stream()
                         .allMatch(each ->
                                 each.listener().fleet().statuses().get(0).state() == NodeState.DOWN));
+    }
+
+    @Test
+    void replicationReachesTheRouter() throws Exception {
+        try (TestServer site = TestServer.ofFields(folder, ", replication: { minInSync: 2, largestKey: 4KB }")) {
+            assertThat(options(site, 0).replication())
+                    .returns(2, ReplicationOptions::minInSync)
+                    .returns(4096, ReplicationOptions::largestKey);
+        }
     }
 
     @Test

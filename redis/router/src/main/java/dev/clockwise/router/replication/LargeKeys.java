@@ -77,6 +77,6 @@ public final class LargeKeys {
         meter.tooLarge.increment();
         return new RefusedException("KEYTOOLARGE " + what + " " + Wording.key(key, 0, key.length) + " has " + bytes
                 + " bytes, and a replicated key may have " + limit
-                + ": nothing was sent; shrink or split it, or raise replication.largest-key");
+                + ": nothing was sent; shrink or split it, or raise replication.largestKey");
     }
 }

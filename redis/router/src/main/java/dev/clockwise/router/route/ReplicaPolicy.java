@@ -89,7 +89,7 @@ public final class ReplicaPolicy implements KeyPolicy {
                 ? new Route.To(primary.node(), null)
                 : new Route.Refused(
                         "NOREPLICAS " + set.inSync() + " of this key's " + set.copies() + " copies are in sync, and "
-                                + quorum + " must be: nothing was sent; bring the nodes back, or lower min-in-sync");
+                                + quorum + " must be: nothing was sent; bring the nodes back, or lower minInSync");
     }
 
     private static String down(Membership membership, Holder holder) {

@@ -2,6 +2,7 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.Subnet;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param topology the file or the store of its topology; the name of a store may hold a password
  * @param policy what becomes of commands for a node that is down
  * @param rerouteTtl how long values live that another node keeps for one that is down
+ * @param replication what is promised while the topology is replicated
  * @param checks how nodes are watched
  * @param timeouts how long nodes are waited for
  * @param together which keys one command may have that is not cut by its keys
@@ -36,6 +38,7 @@ public record Cluster(
         String topology,
         FailurePolicy policy,
         Duration rerouteTtl,
+        ReplicationOptions replication,
         Checks checks,
         Timeouts timeouts,
         MultiKeyRule together,

@@ -1,7 +1,9 @@
 package dev.clockwise.server.document;
 
+import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;
@@ -29,6 +31,7 @@ final class ClusterReader {
             "topology",
             "policy",
             "reroute",
+            "replication",
             "checks",
             "timeouts",
             "together",
@@ -40,6 +43,7 @@ final class ClusterReader {
             "nodes");
     static final List<String> LIMITS_FIELDS =
             List.of("clients", "request", "output", "unread", "rate", "idle", "handshake", "frame");
+    static final List<String> REPLICATION_FIELDS = List.of("acknowledge", "minInSync", "reads", "largestKey");
 
     private static final String LISTEN = "127.0.0.1:7379";
     private static final Duration SHORT = Duration.ofMillis(10);
@@ -60,6 +64,7 @@ final class ClusterReader {
                 policy,
                 cluster.section("reroute", List.of("ttl"))
                         .time("ttl", Duration.ofSeconds(30), Duration.ofSeconds(1), LONG),
+                replication(cluster, policy),
                 checks(cluster.section("checks", List.of("period", "good", "bad"))),
                 timeouts(cluster.section("timeouts", List.of("connect", "reply"))),
                 together(cluster),
@@ -113,6 +118,22 @@ final class ClusterReader {
                     "reroute belongs to policy reroute (was " + policy.word() + "): remove it, or choose that policy");
         }
         return policy;
+    }
+
+    private static ReplicationOptions replication(Section cluster, FailurePolicy policy) {
+        if (cluster.has("replication") && policy == FailurePolicy.REROUTE) {
+            throw cluster.error(
+                    "replication",
+                    "replication does not go with policy reroute, because replicas serve for a node that is down:"
+                            + " remove one of them");
+        }
+        Section section = cluster.section("replication", REPLICATION_FIELDS);
+        ReplicationOptions standard = ReplicationOptions.DEFAULT;
+        return new ReplicationOptions(
+                section.choice("acknowledge", standard.acknowledge()),
+                section.count("minInSync", standard.minInSync(), 1, Topology.MAX_REPLICAS),
+                section.choice("reads", standard.reads()),
+                (int) section.size("largestKey", standard.largestKey(), 1 << 10, 512L << 20));
     }
 
     private static Checks checks(Section checks) {

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,15 @@ record Section(Mapping fields, String owner, Path directory) {
     long size(String name, long standard, long least, long most) {
         Value value = fields.find(name);
         return value == null ? standard : Quantities.size(value, what(name), least, most);
+    }
+
+    /** A constant, which documents spell in lower case. */
+    <T extends Enum<T>> T choice(String name, T standard) {
+        Value value = fields.find(name);
+        List<T> all = List.of(standard.getDeclaringClass().getEnumConstants());
+        List<String> words =
+                all.stream().map(each -> each.name().toLowerCase(Locale.ROOT)).toList();
+        return value == null ? standard : all.get(words.indexOf(value.word(what(name), words)));
     }
 
     boolean isWord(String name, String word) {

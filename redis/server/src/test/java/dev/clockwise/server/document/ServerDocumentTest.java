@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
+import dev.clockwise.router.fleet.ReplicationOptions.Reads;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import java.io.IOException;
@@ -66,6 +69,8 @@ class ServerDocumentTest {
                 .isEqualTo(new Pem(Path.of("/etc/clockwise/server.crt"), Path.of("/etc/clockwise/server.key")));
         assertThat(cluster.insecure()).isTrue();
         assertThat(cluster.nodesCa()).isEqualTo(Path.of("/etc/clockwise/nodes-ca.crt"));
+        assertThat(document.clusters().get(1).replication())
+                .isEqualTo(new ReplicationOptions(Acknowledge.PRIMARY, 2, Reads.QUORUM, 256 << 10));
     }
 
     @Test
@@ -75,9 +80,11 @@ class ServerDocumentTest {
                         ServerReader.FIELDS.stream(),
                         ServerReader.ADMIN_FIELDS.stream().map(name -> "admin." + name),
                         ClusterReader.FIELDS.stream()
-                                .filter(name -> !List.of("reroute", "checks", "timeouts", "limits", "nodes")
+                                .filter(name -> !List.of(
+                                                "reroute", "replication", "checks", "timeouts", "limits", "nodes")
                                         .contains(name)),
                         ClusterReader.LIMITS_FIELDS.stream().map(name -> "limits." + name),
+                        ClusterReader.REPLICATION_FIELDS.stream().map(name -> "replication." + name),
                         Stream.of("reroute.ttl", "checks.period", "checks.good", "checks.bad"),
                         Stream.of("timeouts.connect", "timeouts.reply", "nodes.tls.ca"))
                 .flatMap(names -> names)
@@ -103,6 +110,7 @@ class ServerDocumentTest {
         assertThat(cluster.checks()).isEqualTo(new Checks(Duration.ofSeconds(1), 3, 3));
         assertThat(cluster.timeouts()).isEqualTo(new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(5)));
         assertThat(cluster.limits()).isEqualTo(ClientLimits.DEFAULT);
+        assertThat(cluster.replication()).isEqualTo(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20));
         assertThat(cluster.users()).isEmpty();
         assertThat(cluster.allow()).isEmpty();
         assertThat(cluster.tls()).isNull();
