@@ -2,8 +2,10 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.replication.ReplicationMeter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * What is known of a cluster when its metrics are asked for.
@@ -27,10 +29,29 @@ record ClusterScrape(
         for (int i = 0; i < clusters.size(); i++) {
             ServedCluster cluster = clusters.get(i);
             Fleet fleet = cluster.fleet();
+            RoutingTable table = fleet.table();
             all.add(new ClusterScrape(
-                    cluster, fleet.table(), answers.get(i), NodeFacts.of(fleet, answers.get(i)), NodeCounts.of(fleet)));
+                    cluster,
+                    table,
+                    answers.get(i),
+                    NodeFacts.of(cluster, table, answers.get(i)),
+                    NodeCounts.of(fleet)));
         }
         return all;
+    }
+
+    ReplicationMeter meter() {
+        return cluster.router().replication();
+    }
+
+    /** Gives the id and the facts of each node that holds replicas. */
+    void eachReplica(BiConsumer<String, ReplicaFacts> action) {
+        for (NodeFacts state : states) {
+            ReplicaFacts replica = state.replica();
+            if (replica != null) {
+                action.accept(state.node().id(), replica);
+            }
+        }
     }
 
     /** These values, with the label that names the cluster. */

@@ -3,8 +3,12 @@ package dev.clockwise.server.admin;
 import dev.clockwise.Explanation;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.json.ExplanationJson;
+import dev.clockwise.topology.json.Json;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +37,7 @@ final class ExplainPage implements Page {
         int copies = query.whole("copies", table.topology().replicas(), Topology.MAX_REPLICAS);
         Explanation explanation = table.placement().explain(key, copies);
         Map<String, NodeFacts> facts = new HashMap<>();
-        for (NodeFacts each : NodeFacts.of(cluster.fleet())) {
+        for (NodeFacts each : NodeFacts.of(cluster, table)) {
             facts.put(each.node().id(), each);
         }
         List<NodeFacts> states = explanation.owners().stream()
@@ -43,7 +47,8 @@ final class ExplainPage implements Page {
             ExplanationJson.write(document, explanation);
             document.object(
                     "router",
-                    () -> document.text("version", served.version())
+                    () -> replication(document, cluster, table, key)
+                            .text("version", served.version())
                             .text("cluster", cluster.name())
                             .number("epoch", table.topology().epoch())
                             .text("policy", cluster.fleet().options().policy().word())
@@ -58,7 +63,24 @@ final class ExplainPage implements Page {
         });
     }
 
-    /** The id of the node that the key's commands go to now; null if it cannot be reached. */
+    private static Json replication(Json document, ServedCluster cluster, RoutingTable table, byte[] key) {
+        Membership membership = table.membership();
+        if (membership == null) {
+            return document.nothing("replication");
+        }
+        ReplicaSet set = new ReplicaSet().load(membership, key);
+        Holder primary = set.primary();
+        return document.object(
+                "replication",
+                () -> document.node("primary", primary == null ? Node.NONE : primary.node())
+                        .number("replicas", set.copies())
+                        .number("inSync", set.inSync())
+                        .number(
+                                "minInSync",
+                                cluster.fleet().options().replication().quorum(set.copies())));
+    }
+
+    /** The id of the node that the key's reads go to now; null if it cannot be reached. */
     private static @Nullable String servedBy(Node server, Map<String, NodeFacts> facts) {
         NodeFacts of = server.isNone() ? null : facts.get(server.id());
         return of == null || !of.isUp() ? null : server.id();

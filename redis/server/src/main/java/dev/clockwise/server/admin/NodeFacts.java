@@ -1,9 +1,9 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.NodeStatus;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.topology.json.Json;
 import java.util.ArrayList;
@@ -11,22 +11,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a node stands for all event loops together.
  *
  * @param status how it serves, as the whole router sees it
  * @param connections those that clients share
+ * @param replica how current its data is; null unless it is an active node of a replicated topology
  */
-record NodeFacts(NodeStatus status, List<ConnectionStatus> connections) {
+record NodeFacts(
+        NodeStatus status,
+        List<ConnectionStatus> connections,
+        @Nullable ReplicaFacts replica) {
 
     /** The nodes of a router, in the order of their ids. */
-    static List<NodeFacts> of(Fleet fleet) throws InterruptedException {
-        return of(fleet, LoopAnswer.of(fleet));
+    static List<NodeFacts> of(ServedCluster cluster, RoutingTable table) throws InterruptedException {
+        return of(cluster, table, LoopAnswer.of(cluster.fleet()));
     }
 
     /** The nodes of a router whose loops have answered so, in the order of their ids. */
-    static List<NodeFacts> of(Fleet fleet, List<LoopAnswer> answers) {
+    static List<NodeFacts> of(ServedCluster cluster, RoutingTable table, List<LoopAnswer> answers) {
         Map<String, List<ConnectionStatus>> byNode = new HashMap<>();
         for (LoopAnswer answer : answers) {
             List<ConnectionStatus> standings = answer.standings();
@@ -37,9 +42,11 @@ record NodeFacts(NodeStatus status, List<ConnectionStatus> connections) {
                 }
             }
         }
-        return fleet.statuses().stream()
-                .map(status ->
-                        new NodeFacts(status, byNode.getOrDefault(status.node().id(), List.of())))
+        return cluster.fleet().statuses().stream()
+                .map(status -> new NodeFacts(
+                        status,
+                        byNode.getOrDefault(status.node().id(), List.of()),
+                        ReplicaFacts.of(status.node(), table, cluster.router().replication())))
                 .toList();
     }
 
@@ -50,6 +57,11 @@ record NodeFacts(NodeStatus status, List<ConnectionStatus> connections) {
     /** Whether a command for one of its keys can be sent now, from one of the loops at least. */
     boolean isUp() {
         return connections.stream().anyMatch(ConnectionStatus::isReady);
+    }
+
+    /** Whether it should hold copies, and is not in sync or cannot be reached. */
+    boolean isLostCopy() {
+        return replica != null && !(replica.member().isInSync() && isUp());
     }
 
     /**
@@ -87,5 +99,11 @@ record NodeFacts(NodeStatus status, List<ConnectionStatus> connections) {
                                 .forEach(state -> document.number(state, counts.getOrDefault(state, 0))))
                 .number("waiting", waiting())
                 .number("unanswered", unanswered());
+        if (replica == null) {
+            document.nothing("replication");
+        } else {
+            ReplicaFacts facts = replica;
+            document.object("replication", () -> facts.write(document));
+        }
     }
 }

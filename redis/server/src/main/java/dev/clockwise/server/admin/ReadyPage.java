@@ -1,13 +1,16 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Whether clients should be sent here: each cluster that is asked for accepts them, is not stuck in a hold, and can reach a node that owns keys. One
  * node is enough, for the keys of nodes that are down have no better router, and those of the others would lose theirs.
+ * Under replication, each key must have an in-sync copy that can be reached.
  */
 final class ReadyPage implements Page {
 
@@ -22,7 +25,7 @@ final class ReadyPage implements Page {
      *
      * @param states its nodes that own keys
      */
-    private record Standing(ServedCluster cluster, List<NodeFacts> states) {
+    private record Standing(ServedCluster cluster, RoutingTable table, List<NodeFacts> states) {
 
         List<NodeFacts> missing() {
             return states.stream().filter(state -> !state.isUp()).toList();
@@ -33,7 +36,6 @@ final class ReadyPage implements Page {
             if (cluster.draining().getAsBoolean()) {
                 return "it is draining: clients that are there get their replies, and no others are accepted";
             }
-            RoutingTable table = cluster.fleet().table();
             if (table.isOverdue() && table.isSwitching()) {
                 return "a move holds keys past its deadline, and this router cannot end it: check its access to the store, or run clockwise move --cancel";
             }
@@ -42,10 +44,26 @@ final class ReadyPage implements Page {
             }
             NodeFacts first = states.get(0);
             return missing().size() < states.size()
-                    ? ""
+                    ? replicationReason()
                     : "none of " + states.size() + " active nodes can be reached: "
                             + first.node().quotedId() + " is " + first.word()
                             + (first.cause().isEmpty() ? "" : " (" + first.cause() + ")");
+        }
+
+        private String replicationReason() {
+            Membership membership = table.membership();
+            if (membership != null && membership.isBehind()) {
+                return "the nodes have seen a newer topology, and this router cannot read it: check its access to the store";
+            }
+            if (cluster.unavailable().share(table, states) == 0) {
+                return "";
+            }
+            List<String> lost = states.stream()
+                    .filter(NodeFacts::isLostCopy)
+                    .map(state -> state.node().quotedId())
+                    .toList();
+            return "some keys have no reachable in-sync copy, because " + Wording.list(lost, 5)
+                    + " are down or not in sync: bring a node back; if its data is lost, run clockwise recover";
         }
     }
 
@@ -85,9 +103,11 @@ final class ReadyPage implements Page {
         List<List<LoopAnswer>> answers = LoopAnswer.of(fleets);
         List<Standing> standings = new ArrayList<>();
         for (int i = 0; i < fleets.size(); i++) {
+            RoutingTable table = fleets.get(i).table();
             standings.add(new Standing(
                     clusters.get(i),
-                    NodeFacts.of(fleets.get(i), answers.get(i)).stream()
+                    table,
+                    NodeFacts.of(clusters.get(i), table, answers.get(i)).stream()
                             .filter(state -> state.node().isActive())
                             .toList()));
         }

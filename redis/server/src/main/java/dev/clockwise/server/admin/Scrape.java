@@ -32,6 +32,8 @@ final class Scrape {
         topology();
         moves();
         nodes();
+        replicas();
+        replication();
         calls();
         connections();
         return new MetricSnapshots(families);
@@ -160,6 +162,65 @@ final class Scrape {
                 "clockwise_node_unanswered",
                 "Calls that were sent to a node and have no reply yet.",
                 (of, out) -> of.states().forEach(state -> out.put(state.unanswered(), "node", id(state))));
+    }
+
+    private void replicas() {
+        gauge(
+                "clockwise_node_sync_state",
+                "1 for the state of a node of a replicated topology: in-sync, out-of-sync, joining, promoting.",
+                (of, out) -> of.eachReplica((id, replica) ->
+                        out.put(1, "node", id, "state", replica.member().state().word())));
+        gauge(
+                "clockwise_node_hints",
+                "Keys that a node has noted for another that is out of sync.",
+                (of, out) -> of.eachReplica((id, replica) -> out.put(replica.hints(), "node", id)));
+        gauge(
+                "clockwise_node_refilled_keys",
+                "Keys that the running refill has brought to a node.",
+                (of, out) -> of.eachReplica((id, replica) -> out.put(replica.refilled(), "node", id)));
+    }
+
+    private void replication() {
+        gauge(
+                "clockwise_replicas",
+                "On so many nodes each key is stored; 1 without replication.",
+                (of, out) -> out.put(of.table().revision().storedReplicas()));
+        gauge(
+                "clockwise_replication_unavailable_ratio",
+                "The part of all keys that has no reachable in-sync copy, from 0 to 1; 0 without replication.",
+                (of, out) -> out.put(of.cluster().unavailable().share(of.table(), of.states())));
+        gauge(
+                "clockwise_replication_blocked",
+                "1 while a failover or the return of a node cannot go on, else 0.",
+                (of, out) -> out.put(flag(of.meter().problem() != null)));
+        gauge(
+                "clockwise_replication_pending_bytes",
+                "Bytes that are kept for keys that wait for their replicas.",
+                (of, out) -> out.put(of.meter().openBytes()));
+        counter(
+                "clockwise_replication_copied_keys",
+                "Keys of clients' commands that were copied to their replicas.",
+                (of, out) -> out.put(of.meter().copiedKeys()));
+        counter(
+                "clockwise_replication_copied_bytes",
+                "Bytes of the keys that were copied to their replicas.",
+                (of, out) -> out.put(of.meter().copiedBytes()));
+        counter(
+                "clockwise_replication_unconfirmed_keys",
+                "Keys that were written at their primary, and not confirmed by their replicas.",
+                (of, out) -> out.put(of.meter().unconfirmedKeys()));
+        counter(
+                "clockwise_replication_too_large",
+                "Commands that were refused, because a key was too large to copy.",
+                (of, out) -> out.put(of.meter().tooLargeRefusals()));
+        counter(
+                "clockwise_replication_failovers",
+                "Times that this router has published a node as out of sync.",
+                (of, out) -> out.put(of.meter().failovers()));
+        counter(
+                "clockwise_replication_refills",
+                "Refills that this router has completed.",
+                (of, out) -> out.put(of.meter().refills()));
     }
 
     private void calls() {

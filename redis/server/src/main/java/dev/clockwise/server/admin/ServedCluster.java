@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * @param port where its clients connect
  * @param router its nodes
  * @param shares the shares of its nodes
+ * @param unavailable the keys without a reachable in-sync copy
  * @param refusals how many clients were refused or closed
  * @param mostClients so many clients may be there at a time
  * @param oldValues what the last change of the placement brought back
@@ -26,6 +27,7 @@ record ServedCluster(
         int port,
         RedisRouter router,
         Shares shares,
+        UnavailableKeys unavailable,
         Refusals refusals,
         int mostClients,
         Supplier<OldValues> oldValues,
@@ -38,6 +40,7 @@ record ServedCluster(
                 listener.address().getPort(),
                 listener.router(),
                 new Shares(),
+                new UnavailableKeys(),
                 listener.refusals(),
                 listener.mostClients(),
                 listener::oldValues,

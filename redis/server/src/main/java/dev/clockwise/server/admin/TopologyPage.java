@@ -2,11 +2,16 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.json.PublicAddress;
 import java.util.List;
+import java.util.Locale;
 
 /** The topology that holds: its document without the secrets in addresses, and how its nodes stand. */
 final class TopologyPage implements Page {
@@ -22,12 +27,13 @@ final class TopologyPage implements Page {
         query.allow("cluster");
         ServedCluster cluster = served.asked(query);
         Fleet fleet = cluster.fleet();
-        Revision revision = fleet.table().revision();
+        RoutingTable table = fleet.table();
+        Revision revision = table.revision();
         Topology topology = revision.topology();
-        List<NodeFacts> states = NodeFacts.of(fleet);
+        List<NodeFacts> states = NodeFacts.of(cluster, table);
         return Answer.json(
                 200,
-                document -> document.text("cluster", cluster.name())
+                document -> replication(document.text("cluster", cluster.name()), cluster, table, states)
                         .number("version", revision.version())
                         .number("epoch", topology.epoch())
                         .text("state", revision.state().word())
@@ -51,6 +57,23 @@ final class TopologyPage implements Page {
                         .raw("document", TopologyDocument.write(shown(revision), DocumentFormat.JSON)));
     }
 
+    private static Json replication(Json document, ServedCluster cluster, RoutingTable table, List<NodeFacts> states) {
+        Replication section = table.revision().replication().orElse(null);
+        if (section == null) {
+            return document.nothing("replication");
+        }
+        ReplicationOptions options = cluster.fleet().options().replication();
+        return document.object(
+                "replication",
+                () -> document.number("replicas", section.replicas())
+                        .text("acknowledge", options.acknowledge().name().toLowerCase(Locale.ROOT))
+                        .number("minInSync", options.quorum(section.tolerated() + 1))
+                        .text("reads", options.reads().name().toLowerCase(Locale.ROOT))
+                        .number("largestKey", options.largestKey())
+                        .number("unavailableShare", cluster.unavailable().share(table, states))
+                        .text("problem", cluster.router().replication().problem()));
+    }
+
     private static Revision shown(Revision revision) {
         return new Revision(
                 revision.version(),
@@ -58,7 +81,8 @@ final class TopologyPage implements Page {
                 revision.state(),
                 revision.next().map(TopologyPage::shown),
                 revision.deadline(),
-                revision.held());
+                revision.held(),
+                revision.replication());
     }
 
     private static Topology shown(Topology topology) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
+import dev.clockwise.inspect.EmptyServers;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -135,6 +136,9 @@ class MetricsTest {
         while (row.find()) {
             told.add(row.group(1) + " " + row.group(2));
         }
+        // Some metrics exist only under replication.
+        fleet.serve(
+                EmptyServers.replicated(fleet.revision().then(fleet.topology().withReplicas(2))));
         Set<String> announced = new TreeSet<>();
         Matcher type = Pattern.compile("(?m)^# TYPE (clockwise_\\w+) (\\w+)$")
                 .matcher(fleet.get("/metrics").body());

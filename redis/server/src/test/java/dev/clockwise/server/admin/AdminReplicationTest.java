@@ -1,0 +1,125 @@
+package dev.clockwise.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.server.TestServer;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** What an admin reports of four nodes with two replicas. Each key has one in each zone. */
+@Tag("long")
+class AdminReplicationTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String PASSWORD = "s3cret";
+
+    private final Map<String, RedisServer> servers = new HashMap<>();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private TestServer fleet;
+
+    @BeforeEach
+    void start() throws Exception {
+        List<Node> nodes = new ArrayList<>();
+        for (String id : List.of("a1", "a2", "b1", "b2")) {
+            servers.put(id, RedisServer.start("--requirepass", PASSWORD));
+            nodes.add(Node.of(id)
+                    .withZone(id.substring(0, 1))
+                    .withAddress(
+                            "redis://:" + PASSWORD + "@127.0.0.1:" + server(id).port()));
+        }
+        fleet = TestServer.ofNodes(folder, nodes, options -> options.withChecks(new Checks(Checks.SHORTEST, 2, 2)));
+        assertThat(fleet.json("/topology").get("replication").isNull()).isTrue();
+        fleet.serve(
+                EmptyServers.replicated(fleet.revision().then(fleet.topology().withReplicas(2))));
+        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 4);
+    }
+
+    @AfterEach
+    void close() {
+        fleet.close();
+        servers.values().forEach(RedisServer::close);
+    }
+
+    private RedisServer server(String id) {
+        return Objects.requireNonNull(servers.get(id));
+    }
+
+    private JsonNode router() throws Exception {
+        return fleet.json("/explain?key=user:42").get("router");
+    }
+
+    private void awaitMetric(String sample) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(fleet.get("/metrics").body()).contains("\nclockwise_" + sample));
+    }
+
+    @Test
+    void aFailoverAndAHintedHandoffAreReported() throws Exception {
+        String owner = router().at("/owners/0/node").asString();
+        String replica = router().at("/owners/1/node").asString();
+        assertThat(router().at("/replication/primary").asString()).isEqualTo(owner);
+
+        server(owner).signal("STOP");
+        awaitMetric("node_sync_state{cluster=\"redis\",node=\"" + owner + "\",state=\"out-of-sync\"} 1.0");
+        try (TestClient client = fleet.talk()) {
+            assertThat(client.ask("SET user:42 value")).isEqualTo("+OK\r\n");
+        }
+        awaitMetric("node_hints{cluster=\"redis\",node=\"" + replica + "\"} 1.0");
+        awaitMetric("replication_failovers_total{cluster=\"redis\"} 1.0");
+        assertThat(fleet.get("/ready").statusCode()).isEqualTo(200);
+        JsonNode router = router();
+        assertThat(router.get("servedBy").asString()).isEqualTo(replica);
+        assertThat(router.get("replication"))
+                .hasToString("{\"primary\":\"" + replica + "\",\"replicas\":2,\"inSync\":1,\"minInSync\":1}");
+        assertThat(router.at("/owners/0/replication/missing").asString()).isEqualTo("hinted");
+        assertThat(router.at("/owners/1/replication/hints").asInt()).isEqualTo(1);
+        assertThat(fleet.json("/topology").at("/document/replication/members").toString())
+                .contains("out-of-sync");
+
+        server(owner).signal("CONT");
+        awaitMetric("replication_refills_total{cluster=\"redis\"} 1.0");
+        await().atMost(PATIENCE).until(() -> router().at("/replication/inSync").asInt() == 2);
+        assertThat(router().get("servedBy").asString()).isEqualTo(owner);
+    }
+
+    @Test
+    void itIsUnreadyOnlyWhenSomeKeysHaveNoCopy() throws Exception {
+        server("a1").close();
+        server("a2").close();
+        awaitMetric("replication_blocked{cluster=\"redis\"} 1.0");
+        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 2);
+        assertThat(fleet.get("/ready").statusCode()).as("zone b has every key").isEqualTo(200);
+        assertThat(fleet.json("/topology").at("/replication/problem").asString())
+                .contains("clockwise recover");
+
+        server("b1").close();
+        await().atMost(PATIENCE).until(() -> fleet.get("/readyz").statusCode() == 503);
+        assertThat(fleet.json("/ready").get("reason").asString())
+                .startsWith("some keys have no reachable in-sync copy, because \"a1\", \"a2\", \"b1\" are down");
+        assertThat(fleet.json("/topology").at("/replication/unavailableShare").asDouble())
+                .isBetween(0.4, 0.6);
+        for (String route : List.of("/topology", "/ready", "/explain?key=k", "/metrics")) {
+            assertThat(fleet.get(route).body()).contains("replication").doesNotContain(PASSWORD);
+        }
+    }
+}
