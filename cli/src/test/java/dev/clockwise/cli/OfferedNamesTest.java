@@ -2,6 +2,9 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.EmptyServers;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
@@ -12,6 +15,9 @@ import dev.clockwise.server.admin.Served;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -89,8 +95,10 @@ class OfferedNamesTest {
                     "topology rollback 1 --force")) {
                 addJson(verb + " -t " + file);
             }
-            addAdmin(file); }
+            addAdmin(file);
+        }
         addReplicated(Files.createDirectory(folder.resolve("replicated")));
+        addReplicatedAdmin(folder.resolve("replicated.yaml"));
         Path found = Files.write(Path.of("target", "offered-names.txt"), names);
         List<String> recorded = Files.readAllLines(SNAPSHOT);
         assertThat(names).as("an offered name must stay").containsAll(recorded);
@@ -135,6 +143,18 @@ class OfferedNamesTest {
             names.add(path + "." + field.getKey());
             addFields(path + "." + field.getKey(), field.getValue());
         });
+    }
+
+    private void addReplicatedAdmin(Path file) throws IOException, InterruptedException {
+        try (RedisServer a = RedisServer.start();
+                RedisServer b = RedisServer.start()) {
+            Topology topology = Topology.of(
+                            Node.of("a").withAddress("127.0.0.1:" + a.port()),
+                            Node.of("b").withAddress("127.0.0.1:" + b.port()))
+                    .withReplicas(2);
+            Revision replicated = EmptyServers.replicated(Revision.of(topology));
+            addAdmin(Files.writeString(file, TopologyDocument.write(replicated, DocumentFormat.YAML)));
+        }
     }
 
     private void addAdmin(Path file) throws IOException, InterruptedException {

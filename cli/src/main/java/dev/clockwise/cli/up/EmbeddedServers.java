@@ -11,13 +11,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The Redis servers that {@code up} started for one topology. One thread changes them; any thread may call {@link #has} and {@link #keep}.
+ * The Redis servers that {@code up} started for one topology. One thread changes them; any thread may call {@link #has}, {@link #pid} and {@link #keep}.
  *
  * <p>A server outlives its node, as any other server does. So commands on their way get their replies, and a change can be
  * undone. It ends with the router, or earlier when a new server needs its room.
@@ -35,17 +37,49 @@ final class EmbeddedServers implements AutoCloseable {
     /** The servers that a move has ordered. No document has named them yet. */
     private final Set<String> reserved = ConcurrentHashMap.newKeySet();
 
+    private final Consumer<String> onExit;
+
+    /** {@code onExit} gets the address of each server that has ended, on any thread. It must not wait. */
+    EmbeddedServers(Consumer<String> onExit) {
+        this.onExit = onExit;
+    }
+
     static boolean areWantedBy(Topology topology) {
         return topology.nodes().stream().anyMatch(EmbeddedServers::wants);
     }
 
-    private static boolean wants(Node node) {
+    static boolean wants(Node node) {
         return WORD.equals(node.address());
     }
 
     /** Whether the node's server was started here. */
     boolean has(Node node) {
         return byAddress.containsKey(address(node));
+    }
+
+    /** The process id of the node's server, if that was started here. */
+    OptionalLong pid(Node node) {
+        LocalRedis server = byAddress.get(address(node));
+        return server == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(server.process().pid());
+    }
+
+    /** Replaces a server that has died by an empty one at the same address. Returns false if there is no such server. */
+    boolean restart(String address) throws IOException, InterruptedException {
+        LocalRedis dead = byAddress.get(address);
+        if (dead == null || dead.process().isAlive()) {
+            return false;
+        }
+        dead.close();
+        LocalRedis server = LocalRedis.startRestricted(dead.port());
+        byAddress.put(address, server);
+        watch(address, server);
+        return true;
+    }
+
+    private void watch(String address, LocalRedis server) {
+        var unused = server.onExit().thenRun(() -> onExit.accept(address));
     }
 
     /**
@@ -139,6 +173,7 @@ final class EmbeddedServers implements AutoCloseable {
             LocalRedis server = LocalRedis.startRestricted();
             String address = "redis://" + LocalRedis.HOST + ":" + server.port();
             if (byAddress.putIfAbsent(address, server) == null) {
+                watch(address, server);
                 return address;
             }
             server.close(); // It got the port of a server that died, and a node may still name that one.

@@ -3,6 +3,7 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
+import dev.clockwise.inspect.EmptyServers;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.server.RouterSources;
 import dev.clockwise.topology.HistoryEntry;
@@ -21,8 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,16 +36,22 @@ import org.slf4j.LoggerFactory;
  * servers, writes their addresses to the file as the next version, and reports that version.
  *
  * <p>A move gets its servers at the {@link ServerDesk}, so this source publishes nothing for it. At its end it writes the word
- * back, so the file can be served again. That cancels a move, because its servers end. Thread-safe.
+ * back, so the file can be served again. That cancels a move, because its servers end.
+ *
+ * <p>If all nodes are embedded, replication begins anew with their addresses. A server of a replicated topology that dies is
+ * started again, and routers refill it. Thread-safe.
  */
 final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddingSource.class);
 
+    /** So long a dead server stays dead. One can watch the failover meanwhile. */
+    private static final long RESTART_SECONDS = 3;
+
     private final Path path;
     private final StoreSource file;
     private final TopologyFeed served;
-    private final EmbeddedServers servers = new EmbeddedServers();
+    private final EmbeddedServers servers = new EmbeddedServers(this::restartLater);
     private @Nullable ServerDesk desk;
     private boolean closed;
 
@@ -57,9 +67,14 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
      * @throws DocumentException if that fails; then nothing is left running
      */
     static EmbeddingSource open(Path path) {
+        return open(path, null);
+    }
+
+    /** The same, and it begins replication if {@code replicas} is given. */
+    static EmbeddingSource open(Path path, @Nullable ReplicasOption replicas) {
         EmbeddingSource source = new EmbeddingSource(path);
         try {
-            source.served.adopt(source.embed());
+            source.served.adopt(source.embed(true, replicas));
             var unused = source.file.watch(source::found);
             return source;
         } catch (RuntimeException e) {
@@ -85,15 +100,15 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
         Fleet.requireServable(revision);
     }
 
-    /** Whether this source started the node's server. */
-    boolean started(Node node) {
-        return servers.has(node);
+    /** The process id of the node's server, if this source started it. */
+    OptionalLong pid(Node node) {
+        return servers.pid(node);
     }
 
     /** Whether a source has started the server of any of its nodes. */
     static boolean hasServers(TopologySource source) {
         return source instanceof EmbeddingSource own
-                && source.current().topology().nodes().stream().anyMatch(own::started);
+                && source.current().topology().nodes().stream().anyMatch(own.servers::has);
     }
 
     private void found(Revision revision) {
@@ -109,22 +124,29 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
 
     private void embedOrReport() {
         try {
-            var unused = embed(); // The file reports the result, as it reports any change.
+            var unused = embed(false, null); // The file reports the result, as it reports any change.
         } catch (RuntimeException e) {
             served.fail(e);
             served.tell();
         }
     }
 
-    /** Replaces each word in the file by an address, and gives the topology that has no word left. */
-    private synchronized Revision embed() {
+    /**
+     * Replaces each word in the file by an address, and gives the topology that has no word left.
+     *
+     * @param first whether nothing was served yet, so that all embedded servers are empty
+     */
+    private synchronized Revision embed(boolean first, @Nullable ReplicasOption asked) {
         Topology running = served.current().topology();
         Revision now = file.current();
         try {
+            if (asked != null) {
+                asked.requireFits(now.topology());
+            }
             while (!closed && EmbeddedServers.areWantedBy(now.topology())) {
                 running = servers.withAddresses(now.topology(), running);
                 openDesk();
-                replace(now, running);
+                replace(now, first ? firstRevision(now, running, asked) : now.then(running));
                 now = file.current();
             }
             return now;
@@ -133,6 +155,54 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while servers for " + path + " were started", e);
+        }
+    }
+
+    /** A section in the file describes servers that have ended. It is replaced only if no node can have kept a key. */
+    private Revision firstRevision(Revision found, Topology running, @Nullable ReplicasOption asked)
+            throws IOException {
+        Topology wanted = asked == null ? running : running.withReplicas(asked.count());
+        boolean wasReplicated = found.storedReplicas() > 1;
+        boolean allEmpty =
+                found.topology().nodes().stream().filter(Node::isActive).allMatch(EmbeddedServers::wants);
+        if (!allEmpty || wanted.replicas() == 1 || (asked == null && !wasReplicated)) {
+            return found.then(running);
+        }
+        if (wasReplicated) {
+            LOG.info("{} is replicated, and its embedded servers are new: replication begins anew, without keys", path);
+        }
+        return EmptyServers.replicated(found.then(wanted));
+    }
+
+    private void restartLater(String address) {
+        CompletableFuture.delayedExecutor(RESTART_SECONDS, TimeUnit.SECONDS).execute(() -> restart(address));
+    }
+
+    /** Without replication an empty server would hide the loss of its keys, so it stays dead. */
+    private synchronized void restart(String address) {
+        Revision now = served.current();
+        Node node = now.topology().nodes().stream()
+                .filter(each -> address.equals(each.address()))
+                .findFirst()
+                .orElse(null);
+        if (closed || node == null || now.storedReplicas() == 1) {
+            return;
+        }
+        try {
+            if (servers.restart(address)) {
+                LOG.info(
+                        "restarted the embedded server of node {}: process {}",
+                        node.quotedId(),
+                        servers.pid(node).orElseThrow());
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "the embedded server of node {} did not restart ({}): up keeps trying; for another port, set its address to embedded",
+                    node.quotedId(),
+                    e.getMessage());
+            restartLater(address);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -164,9 +234,8 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
     }
 
     /** Compare-and-set. If somebody else was faster, {@code file} has their topology afterwards. */
-    private void replace(Revision before, Topology after) throws IOException {
+    private void replace(Revision before, Revision next) throws IOException {
         FileStore.refuseConfigMap(path);
-        Revision next = before.then(after);
         if (!Files.isRegularFile(path) || !Files.isWritable(path) || !Files.isWritable(path.resolveSibling("."))) {
             throw new IOException(
                     "up must write their addresses to the file: make it and its folder writable, or serve a copy");
@@ -266,7 +335,7 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
                 file;
                 ServerDesk unused = desk) {
             for (Revision now = file.current(); servers.areNamedBy(now); now = file.current()) {
-                replace(now, servers.withWords(now.topology()));
+                replace(now, now.then(servers.withWords(now.topology())));
             }
         } catch (IOException e) {
             LOG.warn(

@@ -105,6 +105,7 @@ final class ServedDocument {
                 + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
                 + served.listener().address().getPort() + ": "
                 + Wording.plural(now.nodes().size(), "node") + ", "
-                + now.rule().type() + ", version " + served.source().current().version());
+                + now.rule().type() + UpCommand.replicas(served.source().current()) + ", version "
+                + served.source().current().version());
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.io.BufferedReader;
 import java.io.EOFException;
@@ -25,7 +26,7 @@ final class Traffic implements AutoCloseable {
     private static final long PAUSE_NANOS = 200_000;
 
     private final Terminal terminal;
-    private final Supplier<Topology> served;
+    private final Supplier<Revision> served;
     private final Socket socket;
     private final BufferedReader replies;
 
@@ -38,7 +39,7 @@ final class Traffic implements AutoCloseable {
     private long errors;
 
     /** Begins at once. From then on nobody else may write to standard output. */
-    Traffic(InetSocketAddress router, Supplier<Topology> served, Terminal terminal) throws IOException {
+    Traffic(InetSocketAddress router, Supplier<Revision> served, Terminal terminal) throws IOException {
         this.terminal = terminal;
         this.served = served;
         socket = new Socket(router.getAddress(), router.getPort());
@@ -50,14 +51,19 @@ final class Traffic implements AutoCloseable {
         try {
             round(1);
             Topology reported = null;
+            String reportedSync = "";
             for (long round = 2; ; round++) {
-                Topology topology = served.get();
+                Topology topology = served.get().topology();
                 long faults = misses + old + errors;
                 round(round);
-                boolean news = reported == null || !topology.equals(reported) || misses + old + errors > faults;
-                if (topology.equals(served.get()) && (news || round % QUIET_ROUNDS == 0)) {
-                    report(topology);
+                Revision now = served.get();
+                String sync = sync(now);
+                boolean news =
+                        !topology.equals(reported) || !sync.equals(reportedSync) || misses + old + errors > faults;
+                if (topology.equals(now.topology()) && (news || round % QUIET_ROUNDS == 0)) {
+                    report(topology, sync);
                     reported = topology;
+                    reportedSync = sync;
                 }
             }
         } catch (IOException e) {
@@ -112,11 +118,19 @@ final class Traffic implements AutoCloseable {
         return line;
     }
 
-    private void report(Topology topology) {
+    /** How many nodes are in sync; empty without replication. */
+    private static String sync(Revision revision) {
+        return revision.replication()
+                .map(section ->
+                        " (" + (section.members().size() - section.notInSync().size()) + " in sync)")
+                .orElse("");
+    }
+
+    private void report(Topology topology, String sync) {
         String missed = Wording.plural(misses, "miss", "misses");
         terminal.printEvenUnread(() -> terminal.line(
-                "traffic on " + Wording.plural(topology.nodes().size(), "node") + ", epoch " + topology.epoch() + ": "
-                        + Wording.plural(reads, "read") + " so far, ",
+                "traffic on " + Wording.plural(topology.nodes().size(), "node") + sync + ", epoch " + topology.epoch()
+                        + ": " + Wording.plural(reads, "read") + " so far, ",
                 misses == 0 ? Styled.bold(missed) : Styled.boldWarning(missed),
                 ", " + Wording.plural(old, "old value") + ", " + Wording.plural(errors, "error")));
     }

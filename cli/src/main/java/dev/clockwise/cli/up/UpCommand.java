@@ -21,8 +21,10 @@ import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
 import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.PublicAddress;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
@@ -31,6 +33,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,6 +58,7 @@ import picocli.CommandLine.Option;
             "  clockwise up",
             "  clockwise up --open",
             "  clockwise up --traffic",
+            "  clockwise up --replicas 2 --traffic",
             "  clockwise up -t topology.yaml --port 6400",
             "  clockwise up --nodes 10.0.0.1:6379,10.0.0.2:6379",
             "  clockwise up -c server.yaml",
@@ -88,6 +92,13 @@ public final class UpCommand implements Callable<Integer> {
             description =
                     "Start N Redis servers instead of reading a topology; they forget all at the end (default 4).")
     private @Nullable String embedded;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "Store each key on N nodes, which must all be embedded. A server that dies is then restarted"
+                    + " and refilled. For other nodes, use clockwise move --replicas N.")
+    private @Nullable String replicas;
 
     @Option(names = "--port", paramLabel = "P", description = "Where to listen; 0 for any free port (default 7379).")
     private @Nullable String port;
@@ -139,7 +150,12 @@ public final class UpCommand implements Callable<Integer> {
         if (format == null) {
             throw new Fault("--log must be text or json (was \"" + log + "\"): give one of them");
         }
+        ReplicasOption asked = replicas == null ? null : ReplicasOption.parse(replicas);
         if (config != null) {
+            if (asked != null) {
+                throw new Fault("--replicas does not go with -c: leave it out, and run clockwise move --replicas "
+                        + asked.count() + " for each cluster's topology; nothing was started");
+            }
             if (traffic) {
                 throw new Fault(
                         "--traffic does not go with -c, whose clusters may need a login: use -t; nothing was started");
@@ -170,15 +186,13 @@ public final class UpCommand implements Callable<Integer> {
         try (EndSignal signal = new EndSignal(); // closed last, so that the log is written before the end
                 Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
                 DemoTopology inside = inside();
-                TopologySource source = source(inside);
+                TopologySource source = source(inside, asked);
                 RedisListener listener = RedisListener.start(source, options(at, loops));
                 Admin admin = admin(operators, listener, source)) {
             listener.startPresence();
             PageAddress.report(terminal, admin, open);
             report(listener, admin, source, inside);
-            try (Traffic client = traffic
-                    ? new Traffic(listener.address(), () -> source.current().topology(), terminal)
-                    : null) {
+            try (Traffic client = traffic ? new Traffic(listener.address(), source::current, terminal) : null) {
                 signal.await();
             }
             listener.drain(PATIENCE);
@@ -217,10 +231,16 @@ public final class UpCommand implements Callable<Integer> {
                         embedded == null ? NODES : Numbers.whole("--embedded", embedded, 1, EmbeddedServers.MOST, "4"));
     }
 
-    private TopologySource source(@Nullable DemoTopology inside) {
+    private TopologySource source(@Nullable DemoTopology inside, @Nullable ReplicasOption asked) {
         TopologyName name = inside == null
                 ? topology.name()
                 : new TopologyName(inside.file().toString());
+        if (asked != null) {
+            if (name == null || !Stores.isFile(name.withSecrets())) {
+                throw asked.notEmbedded("only a file or the demo has such nodes");
+            }
+            return EmbeddingSource.open(Path.of(name.withSecrets()), asked);
+        }
         if (name == null) {
             return new FixedTopologySource(topology.readInlineTagged(terminal));
         }
@@ -233,17 +253,18 @@ public final class UpCommand implements Callable<Integer> {
         Topology now = source.current().topology();
         int at = listener.address().getPort();
         terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
-                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type() + ", version "
-                + source.current().version());
+                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type()
+                + replicas(source.current()) + ", version " + source.current().version());
         for (Node node : now.nodes()) {
+            OptionalLong pid = source instanceof EmbeddingSource own ? own.pid(node) : OptionalLong.empty();
             terminal.line("  " + Wording.id(node) + " at " + shownAddress(node)
-                    + (source instanceof EmbeddingSource own && own.started(node)
-                            ? ", embedded " + RedisBinary.chosen()
-                            : ""));
+                    + (pid.isPresent() ? ", embedded " + RedisBinary.chosen() + ", process " + pid.getAsLong() : ""));
         }
         if (inside != null) {
-            terminal.line(
-                    "topology in " + inside.file() + ": the router follows your edits if you raise epoch and version");
+            terminal.line("topology in " + inside.file()
+                    + (replicas == null
+                            ? ": the router follows your edits if you raise epoch and version"
+                            : ": it is replicated, so change it with clockwise move"));
         }
         if (admin != null) {
             terminal.line(adminLine(admin, ""));
@@ -255,7 +276,15 @@ public final class UpCommand implements Callable<Integer> {
         if (inside != null) {
             terminal.line("  clockwise move --add node-" + (now.nodes().size() + 1));
         }
+        if (replicas != null && source instanceof EmbeddingSource own) {
+            own.pid(now.nodes().get(0)).ifPresent(pid -> terminal.line("  kill -9 " + pid));
+        }
         terminal.out().flush();
+    }
+
+    /** The part of a line that names the replicas; empty without replication. */
+    static String replicas(Revision revision) {
+        return revision.storedReplicas() == 1 ? "" : ", " + revision.storedReplicas() + " replicas";
     }
 
     /**

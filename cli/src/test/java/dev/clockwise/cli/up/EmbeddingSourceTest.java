@@ -15,6 +15,7 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
@@ -116,6 +117,40 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     @Test
+    void aReplicatedFileBeginsAnewAtEachStartEvenAfterAnEdit() throws Exception {
+        Path file = write(1, 2);
+        EmbeddingSource.open(file, new ReplicasOption(2)).close();
+        assertThat(file).content().contains("replication:", "embedded").doesNotContain("127.0.0.1");
+        Files.writeString(file, "  - { id: n3, address: embedded }\n", StandardOpenOption.APPEND);
+
+        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+            Revision served = source.current();
+            assertThat(served.storedReplicas()).isEqualTo(2);
+            assertThat(served.replication().orElseThrow().members()).hasSize(3).allSatisfy(member -> {
+                assertThat(member.isInSync()).isTrue();
+                assertThat(ask(served.topology(), member.id(), "HGET clockwise:replication incarnation"))
+                        .endsWith(member.incarnation());
+            });
+        }
+    }
+
+    /** That node's server may have keys, which the new ones lack. */
+    @Test
+    void aNodeThatIsNotEmbeddedKeepsReplicationFromBeginningAnew() throws Exception {
+        Path file = write(1, 2);
+        EmbeddingSource.open(file, new ReplicasOption(2)).close();
+        Files.writeString(file, Files.readString(file).replaceFirst("embedded", "127.0.0.1:1"));
+        Revision before = TopologyDocument.readRevision(file);
+
+        assertThatThrownBy(() -> EmbeddingSource.open(file, new ReplicasOption(2)))
+                .hasMessageContainingAll("node \"n1\" is not", "clockwise move --replicas 2");
+        assertThat(TopologyDocument.readRevision(file)).isEqualTo(before);
+        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+            assertThat(source.current().replication()).isPresent().isEqualTo(before.replication());
+        }
+    }
+
+    @Test
     void aChangeJustBeforeTheEndIsNotLost() throws Exception {
         Path file = write(1, 1);
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
@@ -178,7 +213,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     @Tag("long")
     void serversOfNodesThatLeftMakeRoom() throws Exception {
         long before = ProcessHandle.current().children().count();
-        try (EmbeddedServers servers = new EmbeddedServers()) {
+        try (EmbeddedServers servers = new EmbeddedServers(address -> {})) {
             Topology wanted = TopologyDocument.read(write(1, 64));
             Topology served =
                     Topology.of(servers.withAddresses(wanted, wanted).nodes().get(0));

@@ -115,11 +115,24 @@ public final class LocalRedis implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted
      */
     public static LocalRedis startRestricted(String... options) throws IOException, InterruptedException {
+        return startRestricted(0, options);
+    }
+
+    /**
+     * Like {@link #startRestricted(String...)}, at a chosen port.
+     *
+     * @param port the port, or 0 for a free one
+     * @param options as on the command line of {@code redis-server}
+     * @return the running server
+     * @throws IOException when it does not start; a {@link BindException} when the port is taken
+     * @throws InterruptedException when the calling thread is interrupted
+     */
+    public static LocalRedis startRestricted(int port, String... options) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of(options));
         if (!RedisBinary.chosen().isAtLeast(7, 0)) {
             all.addAll(BEFORE_7);
         }
-        return start(all.toArray(String[]::new));
+        return start(port, all.toArray(String[]::new));
     }
 
     private static ProcessHandle awaitReady(Watchdog watchdog) throws IOException, InterruptedException {
@@ -181,6 +194,15 @@ public final class LocalRedis implements AutoCloseable {
      */
     public ProcessHandle process() {
         return process;
+    }
+
+    /**
+     * The server's end, by any cause.
+     *
+     * @return completes when the process and its folder are gone
+     */
+    public CompletableFuture<?> onExit() {
+        return watchdog.onExit();
     }
 
     /**

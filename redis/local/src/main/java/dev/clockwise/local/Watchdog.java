@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A shell that owns a private folder, and perhaps a program in it. It removes both when its standard input ends.
@@ -96,6 +97,11 @@ public final class Watchdog implements AutoCloseable {
     /** What the program prints. Somebody must read it, or the program stalls. */
     InputStream output() {
         return shell.getInputStream();
+    }
+
+    /** Completes when the program and the folder are gone. */
+    CompletableFuture<?> onExit() {
+        return shell.onExit();
     }
 
     /** Waits for the program's end, and gives its exit code. */

@@ -1,0 +1,155 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.TestClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code up --replicas}, as a real process on a machine without Redis. */
+@Timeout(240)
+@Tag("long")
+class UpReplicatedTest {
+
+    private static final String NOTHING_LOST = " 0 misses, 0 old values, ";
+    private static final int KEYS = 100;
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<Process> started = new ArrayList<>();
+
+    private Process start(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + folder,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Clockwise.class.getName()));
+        command.addAll(List.of(arguments));
+        if (arguments[0].equals("up")) {
+            command.addAll(List.of("--port=0", "--admin-port=off", "--threads=1"));
+        }
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("PATH", folder.toString());
+        builder.environment().remove("CLOCKWISE_REDIS");
+        Process process = builder.start();
+        started.add(process);
+        return process;
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        for (Process process : started) {
+            process.toHandle().destroy();
+            process.waitFor();
+        }
+    }
+
+    /** The next line that contains this. */
+    private static String await(Process process, String part) throws IOException {
+        BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
+        List<String> others = new ArrayList<>();
+        for (String line = out.readLine(); line != null; line = out.readLine()) {
+            if (line.contains(part)) {
+                return line;
+            }
+            others.add(line);
+        }
+        throw new AssertionError("it ended: " + others);
+    }
+
+    private static TestClient connect(Process up) throws IOException {
+        String line = await(up, "serving");
+        assertThat(line).contains(", 2 replicas, ");
+        return new TestClient(Integer.parseInt(line.replaceFirst(".*\\.1:(\\d+).*", "$1")));
+    }
+
+    private static String pid(String line) {
+        return line.replaceFirst(".* process ", "");
+    }
+
+    private static void assertKept(TestClient client) throws IOException {
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(client.ask("GET k" + i)).endsWith("\n" + i + "\r\n");
+        }
+    }
+
+    private void move(String change) throws Exception {
+        Process move = start("move", change, "--yes", "--patience=10");
+        String printed = new String(move.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(move.waitFor()).as(printed).isZero();
+    }
+
+    @Test
+    void theCrashOfTheReadmeLosesNothingAndNeitherDoMovesAfterIt() throws Exception {
+        List<String> shown = Stream.of(Files.readString(ExampleFiles.root().resolve("README.md"))
+                        .split("```\\w*\n", -1))
+                .filter(block -> block.contains("kill -9"))
+                .flatMap(String::lines)
+                .map(line -> line.replaceFirst("^#\\s+| +#.*", ""))
+                .toList();
+        assertThat(shown).hasSize(5);
+        Process up = start(shown.get(0).replace("./clockwise ", "").split(" ", -1));
+        try (TestClient client = connect(up)) {
+            String pid = pid(await(up, "  node-1 at"));
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(client.ask("SET k" + i + " " + i)).isEqualTo("+OK\r\n");
+            }
+            await(up, "traffic on 4 nodes (4 in sync)");
+
+            String kill = shown.get(1).replaceFirst("\\d+$", pid);
+            assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
+            assertThat(await(up, "is out of sync")).contains("\"node-1\"");
+            assertKept(client);
+            assertThat(await(up, "is back, empty")).contains("\"node-1\"");
+            assertThat(await(up, " got ")).containsPattern(shown.get(3).replaceAll("\\b\\d+ ", "[1-9]\\\\d+ "));
+            assertThat(await(up, "is in sync")).contains("\"node-1\"");
+            assertThat(await(up, shown.get(4).replaceFirst(":.*", ""))).contains(NOTHING_LOST);
+            assertKept(client);
+
+            move("--add=node-5");
+            assertThat(await(up, "traffic on 5 nodes (5 in sync)")).contains(NOTHING_LOST);
+            move("--replicas=3");
+            await(up, "is active, 3 replicas");
+            assertKept(client);
+        }
+    }
+
+    @Test
+    void aSecondStartBeginsAnewAndRestartsADeadServer() throws Exception {
+        String file = Files.writeString(
+                        folder.resolve("t.yaml"),
+                        "clockwise: 1\nnodes: [{ id: a, address: embedded }, { id: b, address: embedded }]")
+                .toString();
+        Process first = start("up", "-t", file, "--replicas=2");
+        try (TestClient client = connect(first)) {
+            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+        }
+        end();
+
+        Process second = start("up", "-t", file);
+        assertThat(await(second, "is replicated")).contains("replication begins anew, without keys");
+        try (TestClient client = connect(second)) {
+            ProcessHandle server = ProcessHandle.of(Long.parseLong(pid(await(second, "  a at"))))
+                    .orElseThrow();
+            assertThat(client.ask("INCR k")).isEqualTo(":1\r\n");
+            server.destroyForcibly();
+            assertThat(ProcessHandle.of(Long.parseLong(pid(await(second, "restarted the embedded server")))))
+                    .hasValueSatisfying(again -> assertThat(again.isAlive()).isTrue());
+            assertThat(client.ask("GET k")).isEqualTo("$1\r\n1\r\n");
+        }
+    }
+}
