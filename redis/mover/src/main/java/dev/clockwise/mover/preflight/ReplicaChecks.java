@@ -158,7 +158,7 @@ final class ReplicaChecks {
                     RISK,
                     "large-keys",
                     "each write copies the whole key, and routers refuse to grow one above"
-                            + " replication.largest-key (1 MiB unless set): split " + Wording.list(large, 2 * LISTED));
+                            + " replication.largestKey (1 MiB unless set): split " + Wording.list(large, 2 * LISTED));
         }
     }
 
