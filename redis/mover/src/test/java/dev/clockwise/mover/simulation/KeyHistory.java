@@ -27,6 +27,8 @@ final class KeyHistory {
         APPEND,
         /** Appends the last token of its text, to just the value before that token. */
         APPEND_WATCHED,
+        /** Appends the last token of its text, to a value that ends with the tokens before that. */
+        APPEND_BEHIND,
         SET,
         DELETE,
         /** Takes the first token. */
@@ -53,6 +55,10 @@ final class KeyHistory {
                 case READ -> value.equals(text) ? value : null;
                 case APPEND -> value + text;
                 case APPEND_WATCHED -> value.equals(text.substring(0, text.lastIndexOf('('))) ? text : null;
+                case APPEND_BEHIND -> {
+                    int last = text.lastIndexOf('(');
+                    yield value.endsWith(text.substring(0, last)) ? value + text.substring(last) : null;
+                }
                 case SET -> text;
                 case DELETE -> "";
                 case POP -> value.startsWith(text) ? value.substring(value.indexOf(')') + 1) : null;
@@ -184,7 +190,17 @@ final class KeyHistory {
         return witnesses.stream()
                 .filter(other -> other.kind() != Kind.EXPIRE)
                 .min(Comparator.comparingLong(Call::end))
-                .map(first -> Stream.of(new Call(call.kind(), call.text(), call.start(), first.end())))
+                .map(first -> Stream.of(seenBy(first, call)))
                 .orElseGet(() -> witnesses.stream().map(expiry -> new Call(Kind.DELETE, "", expiry.start(), UNKNOWN)));
+    }
+
+    /** The witness also shows the token that an append came behind. Without that, the search would try each order. */
+    private static Call seenBy(Call witness, Call write) {
+        int at = witness.text().indexOf(write.text());
+        if (write.kind() != Kind.APPEND || at == 0) {
+            return new Call(write.kind(), write.text(), write.start(), witness.end());
+        }
+        String before = witness.text().substring(witness.text().lastIndexOf('(', at - 1), at);
+        return new Call(Kind.APPEND_BEHIND, before + write.text(), write.start(), witness.end());
     }
 }

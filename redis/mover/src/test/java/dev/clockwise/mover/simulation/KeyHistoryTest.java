@@ -19,6 +19,8 @@ class KeyHistoryTest {
             resurrected      | false | SET:(1):0:1 DELETE::2:3 READ:(1):4:5
             unknown, late    | true  | APPEND:(1):0:? READ::2:3 READ:(1):4:5
             unknown, never   | true  | SET:(1):0:1 DELETE::2:? READ:(1):4:5
+            unknown, crossed | true  | APPEND:(1):0:? APPEND:(2):1:? READ:(2)(1):4:5
+            unknown, undone  | false | APPEND:(1):0:? APPEND:(2):1:? READ:(2)(1):4:5 READ:(2):6:7
             unknown, twice   | false | DELETE::0:? SET:(1):1:2 READ::3:4 SET:(2):5:6 READ::7:8
             popped twice     | false | APPEND:(1):0:1 POP:(1):2:5 POP:(1):3:6
             past its expiry  | false | SET:(1):0:1 EXPIRE:(1):5:5 READ:(1):6:7
@@ -26,12 +28,41 @@ class KeyHistoryTest {
             a missed WATCH   | false | APPEND:(1):0:1 APPEND_WATCHED:(2):2:3
             """)
     void judges(String name, boolean right, String calls) {
+        assertThat(history(calls).violation().isEmpty()).as(name).isEqualTo(right);
+    }
+
+    /** The glimpse is at time 5. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            acknowledged     | true  | (1)    | APPEND:(1):0:1
+            missing          | false | ''     | APPEND:(1):0:1
+            on its way       | true  | (1)    | APPEND:(1):0:1 APPEND:(2):2:7
+            ahead            | true  | (1)(2) | APPEND:(1):0:1 APPEND:(2):2:7
+            from the future  | false | (1)    | APPEND:(1):6:7
+            gone later       | true  | (1)    | APPEND:(1):0:? READ::6:7
+            read before      | false | ''     | APPEND:(1):0:? READ:(1):2:3
+            """)
+    void judgesAGlimpse(String name, boolean right, String value, String calls) {
+        KeyHistory history = history(calls);
+        history.glimpse("here", value, 5, 5);
+        assertThat(history.violation().isEmpty()).as(name).isEqualTo(right);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "4, false"})
+    void judgesOnlyTheCallsBeforeACut(long cut, boolean right) {
+        KeyHistory history = history("APPEND:(1):0:1 READ::2:3");
+        history.cut(cut);
+        assertThat(history.violation().isEmpty()).isEqualTo(right);
+    }
+
+    private static KeyHistory history(String calls) {
         KeyHistory history = new KeyHistory();
         for (String call : calls.split(" ", -1)) {
             String[] parts = call.split(":", -1);
             long end = parts[3].equals("?") ? KeyHistory.UNKNOWN : Long.parseLong(parts[3]);
             history.add(new Call(Kind.valueOf(parts[0]), parts[1], Long.parseLong(parts[2]), end));
         }
-        assertThat(history.violation().isEmpty()).as(name).isEqualTo(right);
+        return history;
     }
 }

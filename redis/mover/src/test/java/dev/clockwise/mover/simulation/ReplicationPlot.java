@@ -22,6 +22,9 @@ enum ReplicationPlot {
     DEAD_REFILLER(scene(Scenes::deadRefiller)),
     LOST_REPLY(scene(Scenes::lostReply)),
     LOST_SOURCE(scene(Scenes::lostSource)),
+    FAILOVER_IN_THE_LAST_HOLD(scene(Scenes::failoverInTheLastHold)),
+    UNKNOWN_SERVER(scene(Scenes::unknownServer)),
+    LATE_REMOVAL(scene(Scenes::lateRemoval)),
     DISASTER(scene(Scenes::disaster));
 
     @SuppressWarnings("ImmutableEnumChecker") // these are methods without state

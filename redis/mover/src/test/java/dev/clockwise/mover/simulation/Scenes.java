@@ -307,6 +307,70 @@ final class Scenes {
         keepBusy(4, 500);
     }
 
+    /** A mover dies just before it ends replication, and a failover takes the version of its switch. */
+    void failoverInTheLastHold() {
+        Gate back = cues.gate();
+        cues.at(Step.SWITCH, mover -> {
+            mover.kill();
+            outages.refuseAll(cast.server(primary), back);
+        });
+        operator.move(operator.present().withReplicas(1));
+        await(primary, State.OUT_OF_SYNC);
+        changeSomeKeys();
+        back.open();
+        awaitReturn(primary);
+    }
+
+    /** A router misses a move. When it hears of the new server, that has restarted from a snapshot. */
+    void unknownServer() {
+        Topology before = operator.present();
+        Topology target = operator.replaced(before, primary);
+        if (target.equals(before)) {
+            operator.move(before.minus(primary.id()));
+            return;
+        }
+        Gate news = cues.gate();
+        disturb.cutFromStore(slow.program(), news);
+        awaitMove(target);
+        outages.saveAll();
+        traffic.keys.forEach(each -> traffic.write(other, each));
+        pass(50);
+        cast.routers.forEach(router -> router.program().source.proposals = cues.millis(500, 1500));
+        outages.crash(cast.server(copies.holders(key).get(0)), Disk.OLD, cues.millis(1, 5));
+        pass(20);
+        news.open();
+        pass(50);
+        traffic.keys.forEach(each -> traffic.write(slow, each));
+        pass(100);
+    }
+
+    /** A removal of leftovers hangs. It arrives when a move has given these keys back to a node that was out of sync then. */
+    void lateRemoval() {
+        Topology three = operator.present().withReplicas(3);
+        awaitMove(three);
+        Gate late = cues.gate();
+        Gate back = cues.gate();
+        Node node = copies.holders(key).get(2);
+        ModelServer server = cast.server(node);
+        cues.before((wire, command) -> wire.server == server && command.is("UNLINK") && wire.program.isMover(), wire -> {
+            disturb.delayRequests(wire, late);
+            world.after(0, wire.program::kill);
+        });
+        awaitMove(three.withReplicas(2));
+        outages.refuseAll(server, back);
+        await(node, State.OUT_OF_SYNC);
+        awaitMove(three);
+        back.open();
+        awaitReturn(node);
+        late.open();
+        pass(20);
+    }
+
+    private void awaitMove(Topology target) {
+        operator.move(target);
+        world.until(cast.movers::isEmpty, LONGEST_WAIT);
+    }
+
     /** The slow router writes the key. That step of its copy arrives when the result is opened. */
     private Gate writeUntil(String step) {
         Gate late = holdBack(step);
