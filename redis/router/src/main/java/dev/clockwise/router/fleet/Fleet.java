@@ -47,7 +47,7 @@ public final class Fleet implements AutoCloseable {
     private final MoveWaits waits = new MoveWaits();
 
     /** The table of the highest version that was accepted. It may not be published yet. */
-    private RoutingTable accepted;
+    private volatile RoutingTable accepted;
 
     /** Is done when all loops are prepared for that table, and for the end of its move. */
     private CompletableFuture<Void> prepared = CompletableFuture.completedFuture(null);
@@ -82,7 +82,11 @@ public final class Fleet implements AutoCloseable {
                     loop,
                     options.nodes(),
                     doubtful,
-                    new Fencing(source, loop, options.nodes(), handshake -> greeting.accept(handshake, state.table())));
+                    new Fencing(
+                            source,
+                            loop,
+                            options.nodes(),
+                            handshake -> greeting.accept(handshake, tableOf(handshake))));
             loops.put(loop, new FleetLoop(environment, loop, dialer, state, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
@@ -113,6 +117,12 @@ public final class Fleet implements AutoCloseable {
             Readmission readmission,
             BiConsumer<Handshake, RoutingTable> greeting) {
         return new Fleet(source, environment, options, readmission, greeting);
+    }
+
+    /** A connection to a new node is opened before the table that has the node is published. */
+    private RoutingTable tableOf(Handshake handshake) {
+        RoutingTable present = state.table();
+        return handshake.namedVersion() > present.version() ? accepted : present;
     }
 
     private final class Loops implements FleetState.Loops {
