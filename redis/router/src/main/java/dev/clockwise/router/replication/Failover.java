@@ -4,7 +4,9 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,10 +66,22 @@ final class Failover {
                     + " bring a node back; if its data is lost, run clockwise recover");
         } else {
             proposals.propose(
-                    under,
-                    section.withFailed(down.member(), under.version() + 1),
-                    down + " is out of sync" + cause,
-                    meter.failovers::increment);
+                    under, without(under, down.member()), down + " is out of sync" + cause, meter.failovers::increment);
         }
+    }
+
+    /**
+     * A mover that ends replication enters the version after its hold before that is published. The servers would not learn
+     * that hints count from that version on, and would drop them at the next. So there are none.
+     */
+    private static Replication without(Membership under, Member failed) {
+        long version = under.version() + 1;
+        Revision revision = under.revision();
+        boolean entered = revision.state() == Revision.State.HOLDING && revision.nextStoredReplicas() == 1;
+        Replication section = under.section().withFailed(failed, version);
+        return entered && failed.isInSync()
+                ? section.with(new Member(
+                        failed.id(), failed.incarnation(), Member.State.OUT_OF_SYNC, version, Member.Missing.UNKNOWN))
+                : section;
     }
 }
