@@ -94,9 +94,8 @@ public final class Refill {
         List<Holder> refilled = live.stream()
                 .filter(holder -> !holder.isInSync() || under.revision().next().isPresent())
                 .toList();
-        List<CompletableFuture<NodeScript.Report>> entries = live.stream()
-                .map(holder -> watched(Incarnation.verify(link(holder), under, holder)))
-                .toList();
+        List<CompletableFuture<NodeScript.Report>> entries =
+                live.stream().map(holder -> watched(enter(holder))).toList();
         CompletableFuture<?> unused = watched(Stages.all(entries)
                 .thenCompose(entered -> {
                     hinted = under.hintsSince() != 0
@@ -109,6 +108,14 @@ public final class Refill {
                 .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(null))
                 .thenAccept(result::complete));
         return result;
+    }
+
+    private CompletableFuture<NodeScript.Report> enter(Holder holder) {
+        CompletableFuture<NodeScript.Report> entry = Incarnation.verify(link(holder), under, holder);
+        return holder.member().isJoining()
+                ? entry.thenCompose(report ->
+                        OldMovers.disconnect(link(holder), under.version()).thenApply(done -> report))
+                : entry;
     }
 
     /** A server may have evicted its hints during the scan. */
