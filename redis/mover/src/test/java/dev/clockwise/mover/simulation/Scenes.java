@@ -352,10 +352,11 @@ final class Scenes {
         Gate back = cues.gate();
         Node node = copies.holders(key).get(2);
         ModelServer server = cast.server(node);
-        cues.before((wire, command) -> wire.server == server && command.is("UNLINK") && wire.program.isMover(), wire -> {
-            disturb.delayRequests(wire, late);
-            world.after(0, wire.program::kill);
-        });
+        cues.before(
+                (wire, command) -> wire.server == server && command.is("UNLINK") && wire.program.isMover(), wire -> {
+                    disturb.delayRequests(wire, late);
+                    world.after(0, wire.program::kill);
+                });
         awaitMove(three.withReplicas(2));
         outages.refuseAll(server, back);
         await(node, State.OUT_OF_SYNC);
