@@ -1,6 +1,5 @@
 package dev.clockwise.cli;
 
-import dev.clockwise.cli.recover.RecoverCommand;
 import dev.clockwise.cli.adopt.AdoptCommand;
 import dev.clockwise.cli.audit.AuditCommand;
 import dev.clockwise.cli.balance.BalanceCommand;
@@ -15,6 +14,7 @@ import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.owner.OwnerCommand;
 import dev.clockwise.cli.password.PasswordCommand;
 import dev.clockwise.cli.plan.PlanCommand;
+import dev.clockwise.cli.recover.RecoverCommand;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
@@ -100,7 +100,8 @@ public final class Clockwise implements Runnable {
                 new ExplainCommand(terminal),
                 new BalanceCommand(terminal),
                 new PlanCommand(terminal),
-                new MoveCommand(terminal), new RecoverCommand(terminal),
+                new MoveCommand(terminal),
+                new RecoverCommand(terminal),
                 new TopologyCommand(),
                 new AuditCommand(terminal),
                 new CompareCommand(terminal),

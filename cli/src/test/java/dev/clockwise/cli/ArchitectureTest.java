@@ -33,7 +33,8 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.adopt",
                         "dev.clockwise.cli.dialects",
                         "dev.clockwise.cli.up",
-                        "dev.clockwise.cli.move", "dev.clockwise.cli.recover",
+                        "dev.clockwise.cli.move",
+                        "dev.clockwise.cli.recover",
                         "dev.clockwise.cli.password",
                         "dev.clockwise.cli"),
                 List.of(
@@ -92,7 +93,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
                 .ignoreDependency(resideInAnyPackage("..cli.topology"), resideInAnyPackage("..plan"))
                 .ignoreDependency(resideInAnyPackage("..cli.move"), resideInAnyPackage("..plan", "..up"))
-.ignoreDependency(resideInAnyPackage("..recover"), resideInAnyPackage("..plan", "..cli.move"))
+                .ignoreDependency(resideInAnyPackage("..recover"), resideInAnyPackage("..plan", "..cli.move"))
                 .check(classes);
     }
 }

@@ -1,28 +1,27 @@
 package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
+
 import dev.clockwise.testkit.TestClient;
-import static org.awaitility.Awaitility.await;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.List;
-import java.util.stream.Stream;
-import java.nio.file.Files;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import dev.clockwise.topology.document.Replication;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The verb {@code audit} on three real servers with two replicas. */
 @Timeout(180)
@@ -59,11 +58,22 @@ class AuditReplicasTest {
         at(1, "EXPIRE k3 1000");
         at(0, "DEL k4");
         at(1, "SETRANGE big 299999 y");
-        String stranger = Stream.of("a", "b", "c").filter(id -> !site.holders("k5").contains(id)).findFirst().orElseThrow();
+        String stranger = Stream.of("a", "b", "c")
+                .filter(id -> !site.holders("k5").contains(id))
+                .findFirst()
+                .orElseThrow();
         site.at(stranger, "SET k5 old");
 
         assertThat(site.run(1, "audit").text())
-                .contains("1 stray key", "5 keys differ", "k1 is missing", "k2 has another value", "k3 has an expiry only", "k4 exists only", "big has another value", "--repair");
+                .contains(
+                        "1 stray key",
+                        "5 keys differ",
+                        "k1 is missing",
+                        "k2 has another value",
+                        "k3 has an expiry only",
+                        "k4 exists only",
+                        "big has another value",
+                        "--repair");
         assertThat(site.run(2, "audit --repair --yes").err()).contains("no router is connected", "--trust-file");
         CommandRun run = site.run(0, "audit --repair --remove --yes --trust-file --json");
 
@@ -77,17 +87,28 @@ class AuditReplicasTest {
     @Test
     void aFlushedNodeIsNoSourceOfARepairAndOneThatIsOutOfSyncIsNotAsked() throws IOException {
         site.at("a", "FLUSHALL");
-        assertThat(site.run(2, "audit --repair --yes --trust-file").err()).contains("was flushed", "0 keys were repaired");
+        assertThat(site.run(2, "audit --repair --yes --trust-file").err())
+                .contains("was flushed", "0 keys were repaired");
         site.kill("a");
         Revision present = site.revision();
         Replication section = present.replication().orElseThrow();
-        Revision failed = present.thenMembers(section.withFailed(section.member("a").orElseThrow(), present.version() + 1));
+        Revision failed =
+                present.thenMembers(section.withFailed(section.member("a").orElseThrow(), present.version() + 1));
         Files.writeString(site.file, TopologyDocument.write(failed, DocumentFormat.YAML));
-        site.at("b", "SET " + ReplicatedSite.keys().filter(key -> !site.holders(key).contains("b")).findFirst().orElseThrow() + " old");
+        site.at(
+                "b",
+                "SET "
+                        + ReplicatedSite.keys()
+                                .filter(key -> !site.holders(key).contains("b"))
+                                .findFirst()
+                                .orElseThrow()
+                        + " old");
 
         CommandRun run = site.run(1, "audit --remove --yes --trust-file");
 
-        assertThat(run.text()).contains("Not compared: a is out-of-sync", "0 keys differ", "Removed 1 key.").doesNotContain("--budget");
+        assertThat(run.text())
+                .contains("Not compared: a is out-of-sync", "0 keys differ", "Removed 1 key.")
+                .doesNotContain("--budget");
         assertThat(run.err()).isEmpty();
         site.assertCopies(2);
     }
@@ -97,7 +118,8 @@ class AuditReplicasTest {
     void keysThatAreBeingWrittenDoNotDifferAndADraftRepairsNothing() throws Exception {
         int port = site.startRouter();
         AtomicBoolean over = new AtomicBoolean();
-        CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(port, over), task -> new Thread(task, "writes").start());
+        CompletableFuture<Void> writes =
+                CompletableFuture.runAsync(() -> write(port, over), task -> new Thread(task, "writes").start());
         try {
             IntStream.range(0, 5).forEach(round -> site.run(0, "audit"));
         } finally {
@@ -108,7 +130,9 @@ class AuditReplicasTest {
         Path draft = site.file.resolveSibling("draft.yaml");
         site.run(0, "topology show --save " + draft);
 
-        assertThat(CommandRun.expecting(2, "audit --repair --yes --trust-file -t " + draft).err()).contains("serves version");
+        assertThat(CommandRun.expecting(2, "audit --repair --yes --trust-file -t " + draft)
+                        .err())
+                .contains("serves version");
         assertThat(site.run(0, "audit --repair --yes").text()).contains("Repaired 1 key.");
     }
 

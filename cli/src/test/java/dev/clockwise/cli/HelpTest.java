@@ -30,7 +30,10 @@ class HelpTest {
                 "adopt",
                 "dialects",
                 "diff",
-                "move", "recover", "audit", "topology",
+                "move",
+                "recover",
+                "audit",
+                "topology",
                 "up"
             })
     void everyVerbShowsExamples(String verb) {
@@ -65,7 +68,17 @@ class HelpTest {
         CommandRun run = CommandRun.of("completion");
         assertThat(run.code()).isZero();
         assertThat(run.text())
-                .contains("_complete_clockwise", "--nodes", "balance", "compare", "--json", "dialects", "--within", "recover", "--replicas", "--repair");
+                .contains(
+                        "_complete_clockwise",
+                        "--nodes",
+                        "balance",
+                        "compare",
+                        "--json",
+                        "dialects",
+                        "--within",
+                        "recover",
+                        "--replicas",
+                        "--repair");
     }
 
     @ParameterizedTest
@@ -116,7 +129,10 @@ class HelpTest {
                                 "",
                                 "up",
                                 "password",
-                                "move", "recover", "audit", "owner",
+                                "move",
+                                "recover",
+                                "audit",
+                                "owner",
                                 "explain",
                                 "balance",
                                 "plan",

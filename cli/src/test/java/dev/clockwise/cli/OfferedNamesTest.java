@@ -107,7 +107,9 @@ class OfferedNamesTest {
 
     private void addReplicated(Path folder) throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1)) {
-            for (String command : List.of("move -t %s --yes --replicas 2", "audit -t %s", "explain -t %s k", "topology show -t %s", "topology history -t %s")) {
+            for (String command : List.of(
+                    "move -t %s --yes --replicas 2",
+                    "audit -t %s", "explain -t %s k", "topology show -t %s", "topology history -t %s")) {
                 addJson(command.replace("%s", site.file.toString()));
             }
             site.at("a", "FLUSHALL");

@@ -1,41 +1,42 @@
 package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
-import dev.clockwise.testkit.TestClient;
-import static org.awaitility.Awaitility.await;
-import dev.clockwise.placement.RingRule;
+
 import dev.clockwise.Node;
-import java.nio.file.Path;
-import java.io.IOException;
+import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import java.util.stream.Stream;
-import java.util.List;
-import java.nio.file.Files;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Member;
-import dev.clockwise.Placement;
-import java.util.Optional;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.Replication;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The verbs that ask no server, on a replicated document. Node "b" was failed over at version 6. */
 class ReplicatedDocumentTest {
 
-    private static final Topology TOPOLOGY = Topology.of(RingRule.NATIVE,
-                    Stream.of("a", "b", "c").map(id -> Node.of(id).withAddress("redis://127.0.0.1:" + (id.charAt(0) - 'a' + 1))).toList())
+    private static final Topology TOPOLOGY = Topology.of(
+                    RingRule.NATIVE,
+                    Stream.of("a", "b", "c")
+                            .map(id -> Node.of(id).withAddress("redis://127.0.0.1:" + (id.charAt(0) - 'a' + 1)))
+                            .toList())
             .withReplicas(2);
 
     private final Path file;
     private final Revision calm = replicated(TOPOLOGY);
     private final Replication section = calm.replication().orElseThrow();
-    private final Revision failed = calm.thenMembers(section.withFailed(section.members().get(1), 6));
+    private final Revision failed =
+            calm.thenMembers(section.withFailed(section.members().get(1), 6));
 
     ReplicatedDocumentTest(@TempDir Path folder) throws IOException {
         file = folder.resolve("t.yaml");
@@ -46,7 +47,9 @@ class ReplicatedDocumentTest {
     }
 
     private static Revision replicated(Topology topology) {
-        List<Member> members = topology.nodes().stream().map(node -> Member.inSync(node.id(), "i-" + node.id().charAt(0), 5)).toList();
+        List<Member> members = topology.nodes().stream()
+                .map(node -> Member.inSync(node.id(), "i-" + node.id().charAt(0), 5))
+                .toList();
         return Revision.of(5, topology).withReplication(Optional.of(Replication.of(topology, 2, members)));
     }
 
@@ -80,13 +83,21 @@ class ReplicatedDocumentTest {
     @Test
     void anyOtherChangeIsRefusedInOneLine() throws IOException {
         Path draft = write("draft.yaml", Revision.of(7, TOPOLOGY.withReplicas(1)));
-        for (String line : List.of("plan --remove b --apply --force", "plan --weight a=2 --apply", "topology apply --force " + draft)) {
-            assertThat(run(2, line).err()).contains("clockwise move", "nothing was written").hasLineCount(1);
+        for (String line : List.of(
+                "plan --remove b --apply --force", "plan --weight a=2 --apply", "topology apply --force " + draft)) {
+            assertThat(run(2, line).err())
+                    .contains("clockwise move", "nothing was written")
+                    .hasLineCount(1);
         }
         assertThat(run(2, "plan --address a=redis://127.0.0.1:2 --apply").err()).contains("distinct servers");
-        Path ketama = write("k.yaml", replicated(TopologyDocument.parse(
-                "clockwise: 1\nplacement: { dialect: twemproxy-ketama }\nreplicas: 2\nnodes: [{ id: 'a:1' }, { id: 'b:1' }]\n", "k")));
-        assertThat(CommandRun.expecting(2, "adopt " + ketama).err()).contains("clockwise move").hasLineCount(1);
+        Path ketama = write(
+                "k.yaml",
+                replicated(TopologyDocument.parse(
+                        "clockwise: 1\nplacement: { dialect: twemproxy-ketama }\nreplicas: 2\nnodes: [{ id: 'a:1' }, { id: 'b:1' }]\n",
+                        "k")));
+        assertThat(CommandRun.expecting(2, "adopt " + ketama).err())
+                .contains("clockwise move")
+                .hasLineCount(1);
         assertSectionKept(6);
     }
 
@@ -105,7 +116,9 @@ class ReplicatedDocumentTest {
     void aRestoredStoreDoesNotOvertakeTheRoutersWithItsOldSection() throws IOException {
         Path restored = write("restored.yaml", calm);
         Path newest = write("newest.yaml", failed.withVersion(10));
-        assertThat(CommandRun.expecting(2, "topology apply --over 5 -t " + restored + " " + newest).err()).contains("delete its document");
+        assertThat(CommandRun.expecting(2, "topology apply --over 5 -t " + restored + " " + newest)
+                        .err())
+                .contains("delete its document");
 
         Files.delete(restored);
         CommandRun.expecting(0, "topology apply -t " + restored + " " + newest);
@@ -117,29 +130,47 @@ class ReplicatedDocumentTest {
         assertThat(run(0, "plan --remove b").text()).contains("With 2 copies of each key", "use clockwise move");
         Path three = write("three.yaml", Revision.of(7, TOPOLOGY.withReplicas(3)));
         assertThat(CommandRun.expecting(0, "plan " + file + " " + three).text())
-                .contains("No key changes its owner.", "From 2 to 3 copies of each key: 100.0 % created, 200.0 % kept, 0.0 % dropped (exact");
+                .contains(
+                        "No key changes its owner.",
+                        "From 2 to 3 copies of each key: 100.0 % created, 200.0 % kept, 0.0 % dropped (exact");
 
-        Path drawn = write("drawn.yaml", replicated(TopologyDocument.parse(
-                "clockwise: 1\nplacement: { type: rendezvous }\nreplicas: 2\nnodes: [{ id: a }, { id: b }, { id: c }]\n", "d")));
-        JsonNode copies = CommandRun.expecting(0, "plan --add d --json -t " + drawn).json().get("copies");
+        Path drawn = write(
+                "drawn.yaml",
+                replicated(TopologyDocument.parse(
+                        "clockwise: 1\nplacement: { type: rendezvous }\nreplicas: 2\nnodes: [{ id: a }, { id: b }, { id: c }]\n",
+                        "d")));
+        JsonNode copies = CommandRun.expecting(0, "plan --add d --json -t " + drawn)
+                .json()
+                .get("copies");
         assertThat(copies.get("method").asString()).isEqualTo("counted");
         assertThat(copies.at("/created/share").asDouble()).isBetween(0.48, 0.52);
     }
 
     @Test
     void showAndHistoryNameTheFailover() {
-        assertThat(run(0, "topology show").text()).contains("In sync: 2 of 3 nodes.", "b is out-of-sync since version 6, needs hinted handoff");
-        assertThat(run(0, "topology history").text()).contains("failover: b is out-of-sync").doesNotContain("alike");
-        assertThat(run(0, "topology history --json").json().at("/versions/1/replication/members/1/state").asString()).isEqualTo("out-of-sync");
+        assertThat(run(0, "topology show").text())
+                .contains("In sync: 2 of 3 nodes.", "b is out-of-sync since version 6, needs hinted handoff");
+        assertThat(run(0, "topology history").text())
+                .contains("failover: b is out-of-sync")
+                .doesNotContain("alike");
+        assertThat(run(0, "topology history --json")
+                        .json()
+                        .at("/versions/1/replication/members/1/state")
+                        .asString())
+                .isEqualTo("out-of-sync");
     }
 
     @Test
     void explainShowsThePrimaryAndTheStateOfEachReplica() {
         Placement placement = Placement.of(TOPOLOGY);
-        String key = ReplicatedSite.keys().filter(each -> placement.owner(each).id().equals("b")).findFirst().orElseThrow();
+        String key = ReplicatedSite.keys()
+                .filter(each -> placement.owner(each).id().equals("b"))
+                .findFirst()
+                .orElseThrow();
         String heir = placement.owners(key, 2).get(1).id();
 
-        assertThat(run(0, "explain " + key).text()).contains("primary   " + heir + ", in-sync", "replica   b, out-of-sync since version 6");
+        assertThat(run(0, "explain " + key).text())
+                .contains("primary   " + heir + ", in-sync", "replica   b, out-of-sync since version 6");
         JsonNode json = run(0, "explain -n 1 --json " + key).json();
         assertThat(json.at("/owner").asString()).isEqualTo("b");
         assertThat(json.at("/replication/primary").asString()).isEqualTo(heir);

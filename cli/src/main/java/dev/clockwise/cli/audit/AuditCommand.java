@@ -1,8 +1,5 @@
 package dev.clockwise.cli.audit;
 
-import dev.clockwise.mover.audit.Repair;
-import dev.clockwise.mover.audit.Divergence;
-import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NodeTrustOption;
@@ -12,9 +9,12 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.audit.Audit;
+import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.mover.audit.Removal;
+import dev.clockwise.mover.audit.Repair;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  clockwise audit -t topology.yaml",
             "  clockwise audit -t topology.yaml --remove",
- "  clockwise audit -t topology.yaml --repair",
+            "  clockwise audit -t topology.yaml --repair",
             "",
             "Exit code 1 where stray keys or differing copies are left, a node is not in sync, or the budget ended the walk; 2 where a node could not be read, or the removal or repair was stopped. See docs/audit.md."
         })
@@ -68,7 +68,9 @@ public final class AuditCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask.")
     private boolean yes;
 
-    @Option(names = "--trust-file", description = "Remove or repair even if no router confirms that it serves this topology.")
+    @Option(
+            names = "--trust-file",
+            description = "Remove or repair even if no router confirms that it serves this topology.")
     private boolean trusted;
 
     @Mixin
@@ -103,18 +105,23 @@ public final class AuditCommand implements Callable<Integer> {
                 terminal.printEvenUnread(() -> AuditText.print(report, terminal));
             }
             report.problems().forEach(terminal::warn);
-            Repair.Outcome repaired = repair && report.copies().differing() > 0 ? repair(audit, report) : new Repair.Outcome(0, null);
-            Removal.Outcome outcome = remove && report.stray() > 0 && repaired.stopped() == null ? remove(audit, revision, report) : new Removal.Outcome(0, 0, null);
+            Repair.Outcome repaired =
+                    repair && report.copies().differing() > 0 ? repair(audit, report) : new Repair.Outcome(0, null);
+            Removal.Outcome outcome = remove && report.stray() > 0 && repaired.stopped() == null
+                    ? remove(audit, revision, report)
+                    : new Removal.Outcome(0, 0, null);
             return finish(report, outcome, repaired);
         }
     }
 
     private static void requireRepairable(Revision revision) {
         if (revision.storedReplicas() == 1) {
-            throw new Fault("--repair needs a replicated topology: leave it out, or begin replication with clockwise move --replicas 2");
+            throw new Fault(
+                    "--repair needs a replicated topology: leave it out, or begin replication with clockwise move --replicas 2");
         }
         if (revision.state() != Revision.State.PLAIN) {
-            throw new Fault("--repair must wait for the end of a move (version " + revision.version() + " is " + revision.state().word() + "); nothing was repaired");
+            throw new Fault("--repair must wait for the end of a move (version " + revision.version() + " is "
+                    + revision.state().word() + "); nothing was repaired");
         }
     }
 
@@ -130,8 +137,8 @@ public final class AuditCommand implements Callable<Integer> {
         }
         Path file = name.file();
         if (changes && file != null && Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new Fault(option + " needs a regular file (was " + file
-                    + "): name the one that the routers serve" + unchanged);
+            throw new Fault(option + " needs a regular file (was " + file + "): name the one that the routers serve"
+                    + unchanged);
         }
     }
 
@@ -148,7 +155,9 @@ public final class AuditCommand implements Callable<Integer> {
                 if (copies.missingAtPrimary() > 0) {
                     terminal.warn(AuditText.missingAtPrimary(copies));
                 }
-                return yes || terminal.confirms("Overwrite the replicas of " + Wording.plural(copies.differing(), "key") + " from the primaries?");
+                return yes
+                        || terminal.confirms("Overwrite the replicas of " + Wording.plural(copies.differing(), "key")
+                                + " from the primaries?");
             });
         }
     }
@@ -174,17 +183,22 @@ public final class AuditCommand implements Callable<Integer> {
 
     private int finish(AuditReport report, Removal.Outcome outcome, Repair.Outcome repaired) {
         if (!json && report.copies().differing() > 0 && repaired.stopped() == null) {
-            terminal.printEvenUnread(() -> terminal.line(repair ? Styled.bold("Repaired " + Wording.plural(repaired.repaired(), "key") + ".") : "Add --repair to make the replicas equal to their primaries."));
+            terminal.printEvenUnread(() -> terminal.line(
+                    repair
+                            ? Styled.bold("Repaired " + Wording.plural(repaired.repaired(), "key") + ".")
+                            : "Add --repair to make the replicas equal to their primaries."));
         }
         if (json) {
             terminal.printEvenUnread(() -> AuditJson.print(report, outcome, repaired, terminal));
         } else if (report.stray() > 0 && !remove) {
-            terminal.printEvenUnread(() -> terminal.line(report.isReplicated() ? "Add --remove to delete the stray keys." : "Add --remove to delete them."));
+            terminal.printEvenUnread(() -> terminal.line(
+                    report.isReplicated() ? "Add --remove to delete the stray keys." : "Add --remove to delete them."));
         } else if (report.stray() > 0 && outcome.stopped() == null && repaired.stopped() == null) {
             terminal.printEvenUnread(() -> AuditText.printRemoval(report, outcome, terminal));
         }
         if (repaired.stopped() != null) {
-            throw new Fault(repaired.stopped() + "; " + Wording.plural(repaired.repaired(), "key was", "keys were") + " repaired before that");
+            throw new Fault(repaired.stopped() + "; " + Wording.plural(repaired.repaired(), "key was", "keys were")
+                    + " repaired before that");
         }
         if (outcome.stopped() != null) {
             throw new Fault(outcome.stopped() + "; " + Wording.plural(outcome.removed(), "key was", "keys were")
@@ -193,7 +207,8 @@ public final class AuditCommand implements Callable<Integer> {
         if (!report.problems().isEmpty()) {
             return Exit.FAULT;
         }
-        boolean clean = outcome.gone() == report.stray() && repaired.repaired() == report.copies().differing();
- return report.isComplete() && clean ? Exit.FINE : Exit.FOUND;
+        boolean clean = outcome.gone() == report.stray()
+                && repaired.repaired() == report.copies().differing();
+        return report.isComplete() && clean ? Exit.FINE : Exit.FOUND;
     }
 }

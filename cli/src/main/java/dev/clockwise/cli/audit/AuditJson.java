@@ -1,11 +1,11 @@
 package dev.clockwise.cli.audit;
 
-import dev.clockwise.mover.audit.Repair;
 import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.audit.Audit;
+import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.mover.audit.Removal;
+import dev.clockwise.mover.audit.Repair;
 import dev.clockwise.topology.json.Json;
 
 /** Prints an {@link AuditReport} as one JSON document. */
@@ -14,18 +14,24 @@ final class AuditJson {
 
     static void print(AuditReport report, Removal.Outcome outcome, Repair.Outcome repair, Terminal terminal) {
         try (Json json = new Json(terminal.out())) {
-            json.object(() -> { json.text("name", report.name())
-                    .number("epoch", report.epoch())
-                    .number("budget", report.budget())
-                    .flag("complete", report.isComplete())
-                    .number("seen", report.seen())
-                    .number("stray", report.stray())
-                    .number("onlyCopies", report.onlyCopies())
-                    .number("removed", outcome.removed())
-                    .text("stopped", repair.stopped() == null ? outcome.stopped() : repair.stopped())
-                    .array("servers", report.servers(), server -> server(server, json));
- if (report.isReplicated()) { json.object("copies", () -> copies(report.copies(), repair, json)); } else { json.nothing("copies"); }
- SyncState.write(report.revision(), json); });
+            json.object(() -> {
+                json.text("name", report.name())
+                        .number("epoch", report.epoch())
+                        .number("budget", report.budget())
+                        .flag("complete", report.isComplete())
+                        .number("seen", report.seen())
+                        .number("stray", report.stray())
+                        .number("onlyCopies", report.onlyCopies())
+                        .number("removed", outcome.removed())
+                        .text("stopped", repair.stopped() == null ? outcome.stopped() : repair.stopped())
+                        .array("servers", report.servers(), server -> server(server, json));
+                if (report.isReplicated()) {
+                    json.object("copies", () -> copies(report.copies(), repair, json));
+                } else {
+                    json.nothing("copies");
+                }
+                SyncState.write(report.revision(), json);
+            });
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.clockwise.cli.audit;
 
-import dev.clockwise.topology.document.Revision;
+import dev.clockwise.mover.audit.Audit.Count;
+import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
-import dev.clockwise.mover.audit.Divergence;
-import dev.clockwise.mover.audit.Audit.Count;
+import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Objects;
 
@@ -25,7 +25,8 @@ record AuditReport(String name, Revision revision, int budget, List<Count> serve
 
     /** Such a server is not asked. */
     boolean isOutOfSync(Count server) {
-        return notInSync().stream().anyMatch(member -> !member.isJoining() && server.ids().contains(member.id()));
+        return notInSync().stream()
+                .anyMatch(member -> !member.isJoining() && server.ids().contains(member.id()));
     }
 
     boolean exceedsBudget() {

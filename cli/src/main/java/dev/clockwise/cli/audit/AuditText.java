@@ -1,11 +1,11 @@
 package dev.clockwise.cli.audit;
 
 import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.audit.Audit.Count;
+import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.mover.audit.Removal;
 import dev.clockwise.topology.text.Wording;
 
@@ -37,7 +37,9 @@ final class AuditText {
                             : Wording.plural(report.problems().size(), "server") + " could not be read."));
         }
         if (report.stray() > 0) {
-            terminal.line((report.isReplicated() ? "A stray key lies on a node that is none of its holders." : "A stray key lies where its owner is not.")
+            terminal.line((report.isReplicated()
+                            ? "A stray key lies on a node that is none of its holders."
+                            : "A stray key lies where its owner is not.")
                     + " A later change can bring its old value back.");
         }
         if (report.isReplicated()) {
@@ -54,13 +56,16 @@ final class AuditText {
 
     private static void printCopies(AuditReport report, Terminal terminal) {
         Divergence copies = report.copies();
-        terminal.line(Styled.bold(Wording.plural(copies.differing(), "key differs", "keys differ") + " between in-sync copies, among "
-                + Wording.count(copies.compared()) + " compared"));
+        terminal.line(Styled.bold(Wording.plural(copies.differing(), "key differs", "keys differ")
+                + " between in-sync copies, among " + Wording.count(copies.compared()) + " compared"));
         copies.examples().forEach(example -> terminal.line("  " + example));
         if (copies.unconfirmed() > 0) {
-            terminal.line(Wording.count(copies.unconfirmed()) + " more may differ: run the audit again after a repair.");
+            terminal.line(
+                    Wording.count(copies.unconfirmed()) + " more may differ: run the audit again after a repair.");
         }
-        report.notInSync().forEach(member -> terminal.line(Styled.warning("Not compared: " + member.id() + " is " + SyncState.of(member) + ".")));
+        report.notInSync()
+                .forEach(member -> terminal.line(
+                        Styled.warning("Not compared: " + member.id() + " is " + SyncState.of(member) + ".")));
     }
 
     static String missingAtPrimary(Divergence copies) {

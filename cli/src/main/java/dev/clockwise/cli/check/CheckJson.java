@@ -38,7 +38,9 @@ final class CheckJson {
                                 "placementFingerprint",
                                 topology.placementFingerprint().toString()));
         balance("balance", report.balance());
-        json.array("findings", report.findings(), this::finding).number("count", report.count()).array("hints", report.hints(), json::text);
+        json.array("findings", report.findings(), this::finding)
+                .number("count", report.count())
+                .array("hints", report.hints(), json::text);
         keys(report.keys());
         load(report.load());
     }

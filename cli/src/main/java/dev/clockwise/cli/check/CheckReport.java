@@ -1,8 +1,8 @@
 package dev.clockwise.cli.check;
 
-import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.Balance;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NamedTopology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +24,9 @@ record CheckReport(
         String name,
         Topology topology,
         Balance balance,
-        List<Finding> findings, List<String> hints, Set<FindingName> accepted,
+        List<Finding> findings,
+        List<String> hints,
+        Set<FindingName> accepted,
         @Nullable KeyReport keys,
         @Nullable LoadReport load) {
 
@@ -32,7 +34,15 @@ record CheckReport(
     static CheckReport of(NamedTopology named, CheckInput input, Set<FindingName> accepted) {
         List<Finding> findings = new ArrayList<>(ReplicationCheck.findings(named.revision(), input.options()));
         Check.all().forEach(check -> findings.addAll(check.findings(input)));
-        return new CheckReport(named.name(), input.topology(), input.balance(), findings, ReplicationCheck.hints(named.revision(), input.options()), accepted, input.keys(), input.load());
+        return new CheckReport(
+                named.name(),
+                input.topology(),
+                input.balance(),
+                findings,
+                ReplicationCheck.hints(named.revision(), input.options()),
+                accepted,
+                input.keys(),
+                input.load());
     }
 
     boolean isAccepted(Finding finding) {

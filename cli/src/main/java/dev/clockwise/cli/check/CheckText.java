@@ -54,7 +54,7 @@ final class CheckText {
         long accepted = report.findings().size() - report.count();
         String count = report.count() == 0 ? "No findings" : Wording.plural(report.count(), "finding");
         terminal.line(Styled.bold(count + (accepted == 0 ? "." : ", " + Wording.count(accepted) + " accepted.")));
- report.hints().forEach(hint -> terminal.line(Styled.dim("Hint: " + hint + ".")));
+        report.hints().forEach(hint -> terminal.line(Styled.dim("Hint: " + hint + ".")));
     }
 
     private void field(String name, String text, boolean dim) {

@@ -1,11 +1,11 @@
 package dev.clockwise.cli.check;
 
-import dev.clockwise.topology.document.Revision;
-import java.util.ArrayList;
-import java.util.List;
-import dev.clockwise.topology.text.Wording;
 import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The replication section of a document. Unlike a {@link Check}, it needs more than the topology. Stateless. */
 final class ReplicationCheck {
@@ -16,15 +16,24 @@ final class ReplicationCheck {
 
     static List<Finding> findings(Revision revision, String options) {
         List<Finding> findings = new ArrayList<>();
-        revision.replication().filter(section -> !section.notInSync().isEmpty()).ifPresent(section -> findings.add(notInSync(section, options)));
+        revision.replication()
+                .filter(section -> !section.notInSync().isEmpty())
+                .ifPresent(section -> findings.add(notInSync(section, options)));
         if (!revision.replicationFits()) {
-            findings.add(new Finding(FindingName.REPLICATION_MISFIT, SyncState.MISFIT, null, "only a move changes a replicated topology", SyncState.MISFIT_REMEDY));
+            findings.add(new Finding(
+                    FindingName.REPLICATION_MISFIT,
+                    SyncState.MISFIT,
+                    null,
+                    "only a move changes a replicated topology",
+                    SyncState.MISFIT_REMEDY));
         }
         return findings;
     }
 
     private static Finding notInSync(Replication section, String options) {
-        List<String> nodes = section.notInSync().stream().map(member -> Wording.quoted(member.id()) + " (" + SyncState.of(member) + ")").toList();
+        List<String> nodes = section.notInSync().stream()
+                .map(member -> Wording.quoted(member.id()) + " (" + SyncState.of(member) + ")")
+                .toList();
         return new Finding(
                 FindingName.NOT_IN_SYNC,
                 Wording.plural(nodes.size(), "node is", "nodes are") + " not in sync: " + Wording.list(nodes, LISTED),
@@ -32,15 +41,19 @@ final class ReplicationCheck {
                 "none; above " + section.tolerated() + ", some keys have no in-sync copy",
                 section.isRecovering()
                         ? "run clockwise recover " + options + ", unless it runs"
-                        : "start its server, and routers refill it; if it is gone for good, use clockwise move " + options + " with --replace or --remove");
+                        : "start its server, and routers refill it; if it is gone for good, use clockwise move "
+                                + options + " with --replace or --remove");
     }
 
     /** What is worth knowing, but is no finding. */
     static List<String> hints(Revision revision, String options) {
         int replicas = revision.topology().replicas();
-        boolean redis = revision.topology().nodes().stream().anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*|embedded"));
+        boolean redis = revision.topology().nodes().stream()
+                .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*|embedded"));
         return replicas > 1 && redis && revision.replication().isEmpty()
-                ? List.of("replicas: " + replicas + " is set, but routers store each key on one node until you run clockwise move " + options + " --replicas " + replicas)
+                ? List.of("replicas: " + replicas
+                        + " is set, but routers store each key on one node until you run clockwise move " + options
+                        + " --replicas " + replicas)
                 : List.of();
     }
 }

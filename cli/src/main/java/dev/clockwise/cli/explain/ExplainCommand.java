@@ -1,11 +1,11 @@
 package dev.clockwise.cli.explain;
 
-import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.Explanation;
 import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.Arguments;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Terminal;
@@ -59,7 +59,8 @@ public final class ExplainCommand implements Callable<Integer> {
         Placement placement = TopologyOptions.place(terminal, named.topology());
         int listed = copies.orReplicasOf(named.topology());
         Explanation explanation = explain(placement, listed);
-        Holders holders = Holders.of(named.revision(), stored -> explain(placement, stored).owners());
+        Holders holders = Holders.of(
+                named.revision(), stored -> explain(placement, stored).owners());
         if (json) {
             try (Json document = new Json(terminal.out())) {
                 document.object(() -> {
@@ -81,6 +82,8 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private Explanation explain(Placement placement, int listed) {
-        return position ? placement.explainAt(Arguments.position(placement, key), listed) : placement.explain(Arguments.bytes(key), listed);
+        return position
+                ? placement.explainAt(Arguments.position(placement, key), listed)
+                : placement.explain(Arguments.bytes(key), listed);
     }
 }

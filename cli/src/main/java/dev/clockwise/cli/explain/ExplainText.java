@@ -1,8 +1,5 @@
 package dev.clockwise.cli.explain;
 
-import dev.clockwise.topology.document.Member;
-import org.jspecify.annotations.Nullable;
-import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.Explanation;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
@@ -10,15 +7,18 @@ import dev.clockwise.PreferenceList;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.hash.HashedPart;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.json.PublicAddress;
 import dev.clockwise.topology.text.Wording;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Prints an {@link Explanation} for people. */
 final class ExplainText {
@@ -73,15 +73,21 @@ final class ExplainText {
                             + Wording.plural(owners.size(), "node") + " in " + Wording.plural(owners.zones(), "zone")
                             + " were found"));
         }
-        if (holders != null) { printHolders(holders); }
- row("nodes", nodeStates(asked));
+        if (holders != null) {
+            printHolders(holders);
+        }
+        row("nodes", nodeStates(asked));
         row("topology", name + ", epoch " + asked.epoch() + ", " + asked.rule().type());
         row("", "placement " + asked.placementFingerprint() + ", document " + asked.documentFingerprint());
     }
 
     private void printHolders(Holders holders) {
         Member primary = holders.primary().orElse(null);
-        row("primary", primary == null ? Styled.warning("none, because no copy is in sync: run clockwise recover") : primary.id() + ", " + SyncState.of(primary));
+        row(
+                "primary",
+                primary == null
+                        ? Styled.warning("none, because no copy is in sync: run clockwise recover")
+                        : primary.id() + ", " + SyncState.of(primary));
         for (Member member : holders.members()) {
             if (!member.equals(primary)) {
                 String text = member.id() + ", " + SyncState.of(member);

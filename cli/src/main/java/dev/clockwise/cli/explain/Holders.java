@@ -1,15 +1,15 @@
 package dev.clockwise.cli.explain;
 
-import java.util.function.IntFunction;
-import java.util.Optional;
-import dev.clockwise.topology.document.Revision;
-import java.util.List;
-import dev.clockwise.topology.document.Member;
-import dev.clockwise.topology.json.Json;
-import org.jspecify.annotations.Nullable;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.json.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that store a key of a replicated topology.
@@ -24,7 +24,9 @@ record Holders(List<Member> members) {
             return null;
         }
         Replication section = revision.replication().orElseThrow();
-        return new Holders(list.apply(section.replicas()).stream().flatMap(node -> section.member(node.id()).stream()).toList());
+        return new Holders(list.apply(section.replicas()).stream()
+                .flatMap(node -> section.member(node.id()).stream())
+                .toList());
     }
 
     /** The first that is in sync. */
@@ -33,6 +35,7 @@ record Holders(List<Member> members) {
     }
 
     void write(Json json) {
-        json.text("primary", primary().map(Member::id).orElse(null)).array("holders", members, member -> SyncState.write(member, json));
+        json.text("primary", primary().map(Member::id).orElse(null))
+                .array("holders", members, member -> SyncState.write(member, json));
     }
 }

@@ -36,6 +36,9 @@ public final class SyncState {
     public static String of(Member member) {
         String state = member.state().word() + (member.isJoining() ? ", not in sync" : "") + " since version "
                 + member.since();
+        if (member.state() == Member.State.PROMOTING) {
+            return state + ", is refilled";
+        }
         return state
                 + switch (member.missing()) {
                     case NOTHING -> "";

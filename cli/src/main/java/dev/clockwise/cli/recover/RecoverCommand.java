@@ -1,28 +1,28 @@
 package dev.clockwise.cli.recover;
 
-import dev.clockwise.cli.plan.Publisher;
 import dev.clockwise.cli.move.MoveProgress;
 import dev.clockwise.cli.options.NodeTrustOption;
-import picocli.CommandLine.Model.CommandSpec;
-import dev.clockwise.cli.terminal.EndSignal;
-import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.cli.terminal.Terminal;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Command;
-import dev.clockwise.cli.terminal.Phase;
-import dev.clockwise.mover.move.Outcome;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Callable;
+import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.plan.Publisher;
+import dev.clockwise.cli.terminal.EndSignal;
 import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.move.Loss;
 import dev.clockwise.mover.move.MoveOptions;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.mover.move.Mover;
-import picocli.CommandLine.Spec;
-import dev.clockwise.cli.terminal.Fault;
+import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code clockwise recover}: accepts a loss that routers never accept by themselves. */
 @Command(
@@ -47,7 +47,10 @@ public final class RecoverCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = {"-t", "--topology"}, required = true, paramLabel = "STORE",
+    @Option(
+            names = {"-t", "--topology"},
+            required = true,
+            paramLabel = "STORE",
             description = "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
     private TopologyName store = TopologyName.UNSET;
 
@@ -68,7 +71,8 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         MoveOptions options = MoveOptions.of(Publisher.command(spec)).withNodes(trust::addTo);
-        try (TopologySource source = Phase.of(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
+        try (TopologySource source =
+                Phase.of(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
             Revision present = source.current();
             if (!present.replicationFits()) {
                 throw new Fault(SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY + "; nothing was changed");
@@ -81,7 +85,12 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             // With --json nobody has seen the loss yet.
             boolean asks = terminal.typed() && !json;
-            if (!yes && !(asks && terminal.confirms(loss.affected() > 0 ? "Accept this loss, and recover now?" : "Refill these nodes now?"))) {
+            if (!yes
+                    && !(asks
+                            && terminal.confirms(
+                                    loss.affected() > 0
+                                            ? "Accept this loss, and recover now?"
+                                            : "Refill these nodes now?"))) {
                 printJson("declined", loss, null);
                 terminal.warn("not recovered" + (asks ? "" : ": add --yes to accept this") + "; nothing was changed");
                 return Exit.FOUND;

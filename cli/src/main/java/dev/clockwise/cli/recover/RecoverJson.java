@@ -1,13 +1,13 @@
 package dev.clockwise.cli.recover;
 
-import dev.clockwise.mover.move.Loss;
-import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.json.Json;
-import dev.clockwise.mover.move.Outcome;
-import org.jspecify.annotations.Nullable;
 import dev.clockwise.Method;
-import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.cli.options.TopologyName;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.move.Loss;
+import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.topology.json.Json;
+import org.jspecify.annotations.Nullable;
 
 /** Prints the one document of {@code recover --json}. */
 final class RecoverJson {

@@ -1,15 +1,15 @@
 package dev.clockwise.cli.recover;
 
-import dev.clockwise.mover.move.Loss;
-import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.document.Member;
-import dev.clockwise.mover.move.Outcome;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.cli.terminal.Table;
-import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.SyncState;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Styled;
+import dev.clockwise.cli.terminal.Table;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.move.Loss;
+import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
 
 /** Informs people what a recovery loses, and how it has ended. */
 final class RecoverText {
@@ -32,9 +32,13 @@ final class RecoverText {
         table.print(terminal);
         terminal.line();
         if (loss.affected() == 0) {
-            terminal.line(Styled.bold("No loss was found"), " in a sample of keys: each has an in-sync copy. Running routers refill such nodes themselves.");
+            terminal.line(
+                    Styled.bold("No loss was found"),
+                    " in a sample of keys: each has an in-sync copy. Running routers refill such nodes themselves.");
         } else {
-            terminal.line(Styled.boldWarning(Wording.percent(loss.affected()) + " of the keys have no in-sync copy"), " (counted on a sample):");
+            terminal.line(
+                    Styled.boldWarning(Wording.percent(loss.affected()) + " of the keys have no in-sync copy"),
+                    " (counted on a sample):");
             share(loss.gone(), "are gone: all their nodes are empty");
             share(loss.outdated(), "go back to what a node had when it fell out of sync");
             share(loss.restarted(), "lose the writes that were not on disk at the restart");
@@ -64,8 +68,10 @@ final class RecoverText {
     }
 
     void outcome(Outcome outcome) {
-        terminal.line(Styled.bold("Recovered."), " Copied " + Wording.plural(outcome.keys(), "key") + " (" + Wording.bytes(outcome.bytes())
-                + "). The topology has version " + outcome.revision().version() + " now.");
+        terminal.line(
+                Styled.bold("Recovered."),
+                " Copied " + Wording.plural(outcome.keys(), "key") + " (" + Wording.bytes(outcome.bytes())
+                        + "). The topology has version " + outcome.revision().version() + " now.");
         terminal.line(SyncState.summary(outcome.revision()));
     }
 }

@@ -1,30 +1,37 @@
 package dev.clockwise.topology.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.EnumSet;
-import java.util.Collections;
-import java.time.Instant;
+
 import dev.clockwise.Node;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.nio.file.Path;
 import dev.clockwise.Topology;
-import java.util.List;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reading and writing the field {@code replication}. */
 class ReplicationFormatTest {
 
-    private static final Topology TOPOLOGY = Topology.of(Node.of("007"), Node.of("a: \"b\""), Node.of("c")).withReplicas(2);
+    private static final Topology TOPOLOGY =
+            Topology.of(Node.of("007"), Node.of("a: \"b\""), Node.of("c")).withReplicas(2);
     private static final Replication SECTION = Replication.of(
-            TOPOLOGY, 2, List.of(Member.inSync("c", "1e3", 4), Member.inSync("007", "12345678", 4), Member.inSync("a: \"b\"", "0a-1", 4)));
+            TOPOLOGY,
+            2,
+            List.of(
+                    Member.inSync("c", "1e3", 4),
+                    Member.inSync("007", "12345678", 4),
+                    Member.inSync("a: \"b\"", "0a-1", 4)));
     private static final Revision CALM = Revision.of(4, TOPOLOGY).withReplication(Optional.of(SECTION));
 
     @ParameterizedTest
@@ -36,7 +43,8 @@ class ReplicationFormatTest {
                 all.add(CALM.thenMembers(SECTION.with(new Member("c", "1e3", state, Long.MAX_VALUE, missing))));
             }
         }
-        Revision copying = CALM.thenCopying(TOPOLOGY.minus("c")).withReplication(Optional.of(SECTION.movingTo(SECTION.members().subList(0, 2))));
+        Revision copying = CALM.thenCopying(TOPOLOGY.minus("c"))
+                .withReplication(Optional.of(SECTION.movingTo(SECTION.members().subList(0, 2))));
         all.add(copying);
         all.add(copying.thenHolding(Instant.EPOCH).thenSwitched());
 
@@ -58,11 +66,17 @@ class ReplicationFormatTest {
 
     @Test
     void aSectionFitsOnlyItsPlacementAndItsActiveNodes() {
-        assertThat(CALM.then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1"))).replicationFits()).isTrue();
-        for (Topology other : List.of(TOPOLOGY.minus("c"), TOPOLOGY.withReplicas(3), TOPOLOGY.with(Node.of("c").withWeight(2)))) {
+        assertThat(CALM.then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1")))
+                        .replicationFits())
+                .isTrue();
+        for (Topology other : List.of(
+                TOPOLOGY.minus("c"),
+                TOPOLOGY.withReplicas(3),
+                TOPOLOGY.with(Node.of("c").withWeight(2)))) {
             assertThat(CALM.then(other).replicationFits()).isFalse();
         }
-        Replication twice = Replication.of(TOPOLOGY, 2, Collections.nCopies(3, SECTION.members().get(0)));
+        Replication twice = Replication.of(
+                TOPOLOGY, 2, Collections.nCopies(3, SECTION.members().get(0)));
         assertThat(CALM.withReplication(Optional.of(twice)).replicationFits()).isFalse();
     }
 

@@ -1,18 +1,15 @@
 package dev.clockwise.mover.audit;
 
-import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.fence.ReservedKeys;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import dev.clockwise.topology.document.Member;
-import java.util.Optional;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
@@ -21,9 +18,12 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ public final class Audit implements AutoCloseable {
     private final @Nullable Membership membership;
 
     private final Set<String> notInSync;
- private final CopyComparison comparison;
+    private final CopyComparison comparison;
     private final List<Server> servers = new ArrayList<>();
     private final Map<String, Server> byNode = new HashMap<>();
     private long room = MOST_BYTES;
@@ -124,7 +124,10 @@ public final class Audit implements AutoCloseable {
 
     private Audit(Revision revision, Placement placement, @Nullable Membership membership, Nodes nodes) {
         this.membership = membership;
- this.notInSync = revision.replication().stream().flatMap(section -> section.notInSync().stream()).map(Member::id).collect(Collectors.toSet());
+        this.notInSync = revision.replication().stream()
+                .flatMap(section -> section.notInSync().stream())
+                .map(Member::id)
+                .collect(Collectors.toSet());
         this.comparison = new CopyComparison(nodes, key -> holders(key, true));
         this.revision = revision;
         this.placement = placement;
@@ -141,7 +144,8 @@ public final class Audit implements AutoCloseable {
     public static Audit walk(Revision revision, Placement placement, long budget, UnaryOperator<NodeOptions> options) {
         Topology topology = placement.topology();
         Membership membership = revision.storedReplicas() > 1 ? Membership.of(revision) : null;
- Audit audit = new Audit(revision, placement, membership, Nodes.open(topology.nodes(), revision.version(), options));
+        Audit audit =
+                new Audit(revision, placement, membership, Nodes.open(topology.nodes(), revision.version(), options));
         try {
             audit.identify();
             audit.servers.forEach(server -> server.attempt(() -> audit.scan(server, budget)));
@@ -158,7 +162,9 @@ public final class Audit implements AutoCloseable {
         List<Server> all = placement.topology().nodes().stream()
                 .map(node -> new Server(new BlockingNodeClient(nodes, node, Long.MAX_VALUE)))
                 .toList();
-        all.forEach(server -> server.outOfSync = member(server.client.node()).filter(member -> member.state() == Member.State.OUT_OF_SYNC).isPresent());
+        all.forEach(server -> server.outOfSync = member(server.client.node())
+                .filter(member -> member.state() == Member.State.OUT_OF_SYNC)
+                .isPresent());
         BlockingNodeClient.each(
                 all, server -> server.attempt(() -> server.runId = server.client.field("server", "run_id")));
         Map<String, Server> byRunId = new HashMap<>();
@@ -189,16 +195,22 @@ public final class Audit implements AutoCloseable {
     private void checkStates() {
         boolean differ = divergence().differing() > 0;
         for (Server server : servers) {
-            member(server.client.node()).filter(Member::isInSync).ifPresent(member -> server.attempt(() -> {
-                String name = "node " + server.client.node().quotedId();
-                if (!state(server, "incarnation").equals(member.incarnation())) {
-                    throw new MoveException(name + " has restarted or was flushed: wait for its refill, or run clockwise recover");
-                }
-                String seen = state(server, "version");
-                if (differ && seen.matches("[0-9]{1,19}") && Long.parseUnsignedLong(seen) > revision.version()) {
-                    throw new MoveException(name + " has seen a version above " + revision.version() + ", so the differences may be false: run the audit again");
-                }
-            }));
+            member(server.client.node())
+                    .filter(Member::isInSync)
+                    .ifPresent(member -> server.attempt(() -> {
+                        String name = "node " + server.client.node().quotedId();
+                        if (!state(server, "incarnation").equals(member.incarnation())) {
+                            throw new MoveException(name
+                                    + " has restarted or was flushed: wait for its refill, or run clockwise recover");
+                        }
+                        String seen = state(server, "version");
+                        if (differ
+                                && seen.matches("[0-9]{1,19}")
+                                && Long.parseUnsignedLong(seen) > revision.version()) {
+                            throw new MoveException(name + " has seen a version above " + revision.version()
+                                    + ", so the differences may be false: run the audit again");
+                        }
+                    }));
         }
     }
 
@@ -247,7 +259,11 @@ public final class Audit implements AutoCloseable {
 
     /** The repair of the keys whose copies differ. It has not begun. The topology must be replicated. */
     public Repair repair() {
-        return new Repair(nodes, Objects.requireNonNull(membership), holder -> Objects.requireNonNull(byNode.get(holder.node().id())), comparison.differing());
+        return new Repair(
+                nodes,
+                Objects.requireNonNull(membership),
+                holder -> Objects.requireNonNull(byNode.get(holder.node().id())),
+                comparison.differing());
     }
 
     /**
@@ -257,7 +273,8 @@ public final class Audit implements AutoCloseable {
      * @param trusted whether to go on where no router confirms the topology. A router that contradicts always stops it.
      */
     public Removal removal(BooleanSupplier unchanged, boolean trusted) {
-        return new Removal(revision, servers.stream().filter(server -> !server.outOfSync).toList(), unchanged, trusted);
+        return new Removal(
+                revision, servers.stream().filter(server -> !server.outOfSync).toList(), unchanged, trusted);
     }
 
     @Override

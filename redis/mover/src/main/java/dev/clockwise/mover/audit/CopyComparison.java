@@ -1,28 +1,28 @@
 package dev.clockwise.mover.audit;
 
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.mover.audit.Audit.Server;
-import java.util.LinkedHashSet;
+import dev.clockwise.mover.copy.Content;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.LinkedHashMap;
-import java.time.Duration;
-import java.util.Set;
-import java.util.Collection;
-import dev.clockwise.wire.resp.Value;
-import dev.clockwise.inspect.client.Nodes;
-import java.util.Map;
-import dev.clockwise.inspect.client.AsyncNodeClient;
-import java.util.List;
-import java.util.Objects;
-import java.util.HashSet;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.function.Function;
-import dev.clockwise.topology.text.Wording;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import dev.clockwise.mover.copy.Content;
 
 /**
  * Compares the in-sync copies of keys while clients write. A key that looks different is only a suspect. It is a difference if
@@ -64,19 +64,24 @@ final class CopyComparison {
         for (byte[] key : keys) {
             List<Server> holders = inSync.apply(key);
             if (holders.size() > 1 && holders.contains(server) && !suspects.containsKey(new Value.Text(key))) {
-                byPrimary.computeIfAbsent(holders.get(0), any -> new ArrayList<>()).add(key);
+                byPrimary
+                        .computeIfAbsent(holders.get(0), any -> new ArrayList<>())
+                        .add(key);
             }
         }
         Set<Value.Text> due = new LinkedHashSet<>();
-        byPrimary.forEach((primary, some) -> primary.attempt(
-                () -> (primary.equals(server) ? some : missing(primary, some)).forEach(key -> due.add(new Value.Text(key)))));
+        byPrimary.forEach((primary, some) -> primary.attempt(() ->
+                (primary.equals(server) ? some : missing(primary, some)).forEach(key -> due.add(new Value.Text(key)))));
         compared += due.size();
         unequalByElements(unequal(due, Content::quickly).keySet(), this::remember);
     }
 
     private static List<byte[]> missing(Server server, List<byte[]> keys) {
         List<Value> found = server.client.askEach("EXISTS", keys);
-        return IntStream.range(0, keys.size()).filter(i -> server.client.number(found.get(i)) == 0).mapToObj(keys::get).toList();
+        return IntStream.range(0, keys.size())
+                .filter(i -> server.client.number(found.get(i)) == 0)
+                .mapToObj(keys::get)
+                .toList();
     }
 
     private void remember(Value.Text key, List<Copy> copies) {
@@ -105,26 +110,33 @@ final class CopyComparison {
     private void unequalByElements(Collection<Value.Text> keys, BiConsumer<Value.Text, List<Copy>> found) {
         List<Value.Text> all = List.copyOf(keys);
         for (int from = 0; from < all.size(); from += SIDE_BY_SIDE) {
-            unequal(all.subList(from, Math.min(all.size(), from + SIDE_BY_SIDE)), Content::exactly).forEach(found);
+            unequal(all.subList(from, Math.min(all.size(), from + SIDE_BY_SIDE)), Content::exactly)
+                    .forEach(found);
         }
     }
 
     /** Reads all holders side by side. It leaves out a server that has failed. */
     private Map<Value.Text, List<Copy>> unequal(
-            Collection<Value.Text> keys, BiFunction<AsyncNodeClient, List<byte[]>, CompletableFuture<List<Content>>> reader) {
+            Collection<Value.Text> keys,
+            BiFunction<AsyncNodeClient, List<byte[]>, CompletableFuture<List<Content>>> reader) {
         Map<Server, List<byte[]>> byServer = new HashMap<>();
         for (Value.Text key : keys) {
-            inSync.apply(key.bytes()).forEach(at -> byServer.computeIfAbsent(at, any -> new ArrayList<>()).add(key.bytes()));
+            inSync.apply(key.bytes())
+                    .forEach(at -> byServer.computeIfAbsent(at, any -> new ArrayList<>())
+                            .add(key.bytes()));
         }
         Map<Server, CompletableFuture<List<Content>>> reads = new HashMap<>();
-        byServer.forEach((at, some) -> at.attempt(() -> reads.put(at, nodes.inLoop(() -> reader.apply(at.client.line(), some)))));
+        byServer.forEach((at, some) ->
+                at.attempt(() -> reads.put(at, nodes.inLoop(() -> reader.apply(at.client.line(), some)))));
         Map<Server, Iterator<Content>> replies = new HashMap<>();
-        reads.forEach((at, read) -> at.attempt(() -> replies.put(at, at.client.await("EVAL", read).iterator())));
+        reads.forEach((at, read) ->
+                at.attempt(() -> replies.put(at, at.client.await("EVAL", read).iterator())));
         Map<Value.Text, List<Copy>> unequal = new LinkedHashMap<>();
         for (Value.Text key : keys) {
             List<Copy> copies = inSync.apply(key.bytes()).stream()
                     .filter(replies::containsKey)
-                    .map(at -> new Copy(at, Objects.requireNonNull(replies.get(at)).next()))
+                    .map(at ->
+                            new Copy(at, Objects.requireNonNull(replies.get(at)).next()))
                     .toList();
             if (!Content.agree(copies.stream().map(Copy::content).toList())) {
                 unequal.put(key, copies);
@@ -141,14 +153,22 @@ final class CopyComparison {
         return new Divergence(
                 compared,
                 suspects.size(),
-                suspects.values().stream().filter(copies -> copies.get(0).content().isAbsent()).count(),
+                suspects.values().stream()
+                        .filter(copies -> copies.get(0).content().isAbsent())
+                        .count(),
                 unconfirmed,
-                suspects.entrySet().stream().limit(EXAMPLES).map(each -> describe(each.getKey().bytes(), each.getValue())).toList());
+                suspects.entrySet().stream()
+                        .limit(EXAMPLES)
+                        .map(each -> describe(each.getKey().bytes(), each.getValue()))
+                        .toList());
     }
 
     private static String describe(byte[] key, List<Copy> copies) {
         Content original = copies.get(0).content();
-        Copy other = copies.stream().filter(each -> !each.content().equals(original)).findFirst().orElseThrow();
+        Copy other = copies.stream()
+                .filter(each -> !each.content().equals(original))
+                .findFirst()
+                .orElseThrow();
         Content copy = other.content();
         String how;
         if (copy.isAbsent() || original.isAbsent()) {
@@ -158,7 +178,8 @@ final class CopyComparison {
         } else {
             how = "has another value";
         }
-        return Wording.cut(Wording.key(key, 0, key.length), 80) + " " + how + " at replica " + other.at().client.node().quotedId()
-                + " (primary " + copies.get(0).at().client.node().quotedId() + ")";
+        return Wording.cut(Wording.key(key, 0, key.length), 80) + " " + how + " at replica "
+                + other.at().client.node().quotedId() + " (primary "
+                + copies.get(0).at().client.node().quotedId() + ")";
     }
 }

@@ -11,7 +11,8 @@ import java.util.List;
  * @param unconfirmed so many more differed at the first look, and did not fit into memory
  * @param examples the first differences, for people
  */
-public record Divergence(long compared, long differing, long missingAtPrimary, long unconfirmed, List<String> examples) {
+public record Divergence(
+        long compared, long differing, long missingAtPrimary, long unconfirmed, List<String> examples) {
 
     /** Without replication. */
     public static final Divergence NONE = new Divergence(0, 0, 0, 0, List.of());

@@ -76,8 +76,10 @@ public final class Removal {
             throw new MoveException("the topology's state must be plain (was "
                     + revision.state().word() + "), or stray keys may be the copies of a move: wait for its end");
         }
-        if (revision.storedReplicas() == 1) { requireNoCopies(topology); }
- for (Server server : servers.stream().filter(Server::isActive).toList()) {
+        if (revision.storedReplicas() == 1) {
+            requireNoCopies(topology);
+        }
+        for (Server server : servers.stream().filter(Server::isActive).toList()) {
             if (server.problem != null) {
                 throw new MoveException(name(server)
                         + " could not be read, so other nodes may serve its keys: try again when it answers");

@@ -1,22 +1,22 @@
 package dev.clockwise.mover.audit;
 
-import dev.clockwise.mover.audit.Audit.Server;
-import java.util.concurrent.CompletionException;
-import dev.clockwise.router.replication.StepException;
-import dev.clockwise.router.fleet.Membership;
-import java.util.function.Supplier;
 import dev.clockwise.inspect.Presence;
-import java.util.function.BooleanSupplier;
-import dev.clockwise.inspect.client.Nodes;
-import java.util.List;
-import dev.clockwise.router.replication.Incarnation;
-import org.jspecify.annotations.Nullable;
-import dev.clockwise.router.fleet.Holder;
-import dev.clockwise.router.replication.Refill;
-import dev.clockwise.router.replication.Link;
 import dev.clockwise.inspect.client.MoveException;
-import java.util.function.Function;
+import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.mover.audit.Audit.Server;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.router.replication.Link;
+import dev.clockwise.router.replication.Refill;
+import dev.clockwise.router.replication.StepException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the differing keys of an {@link Audit} from their primaries to their replicas, as a write does. So it never overwrites
@@ -72,22 +72,28 @@ public final class Repair {
     private void check(BooleanSupplier unchanged, boolean trusted) {
         long version = membership.version();
         if (!unchanged.getAsBoolean()) {
-            throw new MoveException("the topology has changed since it was read at version " + version + ": run the audit again");
+            throw new MoveException(
+                    "the topology has changed since it was read at version " + version + ": run the audit again");
         }
         for (Holder holder : live()) {
             Server server = servers.apply(holder);
             if (server.problem != null) {
-                throw new MoveException(holder + " could not be read: run the audit again when it is in sync, or failed over");
+                throw new MoveException(
+                        holder + " could not be read: run the audit again when it is in sync, or failed over");
             }
             List<Presence> routers = Presence.in(server.client.clients());
             if (routers.isEmpty() && !trusted) {
                 throw new MoveException("no router is connected to " + holder + ", so none confirms version " + version
                         + ": if the routers follow this very file or store, add --trust-file");
             }
-            routers.stream().filter(router -> router.version() != version).findFirst().ifPresent(router -> {
-                throw new MoveException("router " + router.router() + " serves version " + router.version() + ", and the topology has version "
-                        + version + ": name the file or store that it follows, or wait until it has this version");
-            });
+            routers.stream()
+                    .filter(router -> router.version() != version)
+                    .findFirst()
+                    .ifPresent(router -> {
+                        throw new MoveException("router " + router.router() + " serves version " + router.version()
+                                + ", and the topology has version " + version
+                                + ": name the file or store that it follows, or wait until it has this version");
+                    });
         }
     }
 
@@ -113,7 +119,8 @@ public final class Repair {
             StepException failed = StepException.of(e);
             throw new MoveException(
                     switch (failed.kind()) {
-                        case NEWER -> "a server has seen a version above " + membership.version() + ": run the audit again";
+                        case NEWER ->
+                            "a server has seen a version above " + membership.version() + ": run the audit again";
                         case LOST -> failed.text() + ": wait for its refill, or run clockwise recover";
                         default -> failed.text();
                     },

@@ -2,11 +2,12 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.Steps.repeatWhile;
 import static dev.clockwise.mover.copy.Steps.sideBySide;
-import java.util.ArrayDeque;
+
 import dev.clockwise.inspect.client.AsyncNodeClient;
-import java.util.List;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -57,7 +58,8 @@ public record Content(String type, boolean expires, long digest) {
         List<CompletableFuture<Content>> all = keys.stream()
                 .map(key -> Reading.size(server, new Key(key)).thenCompose(reading -> ofElements(server, reading)))
                 .toList();
-        return sideBySide(all, each -> each).thenApply(over -> all.stream().map(CompletableFuture::join).toList());
+        return sideBySide(all, each -> each)
+                .thenApply(over -> all.stream().map(CompletableFuture::join).toList());
     }
 
     private static CompletableFuture<Content> ofElements(Server server, Reading reading) {
@@ -67,6 +69,7 @@ public record Content(String type, boolean expires, long digest) {
             return CompletableFuture.completedFuture(new Content(reading.type(), expires, 0));
         }
         Pieces pieces = Pieces.ofElements(server, size, 0);
-        return repeatWhile(pieces::hasMore, () -> pieces.next(MICROS)).thenApply(over -> new Content(size.type(), expires, pieces.digest()));
+        return repeatWhile(pieces::hasMore, () -> pieces.next(MICROS))
+                .thenApply(over -> new Content(size.type(), expires, pieces.digest()));
     }
 }
