@@ -11,9 +11,11 @@ import java.util.Optional;
 /** Looks into the servers. It goes by the newest document, and by what has really happened to each server. */
 final class Copies {
     private final Cast cast;
+    private Placement placement;
 
     Copies(Cast cast) {
         this.cast = cast;
+        this.placement = Placement.of(cast.store.newest().topology());
     }
 
     private Revision document() {
@@ -34,7 +36,10 @@ final class Copies {
     }
 
     List<Node> holders(String key) {
-        return Placement.of(document().topology()).owners(key, document().storedReplicas());
+        if (!placement.topology().equals(document().topology())) {
+            placement = Placement.of(document().topology());
+        }
+        return placement.owners(key, document().storedReplicas());
     }
 
     static boolean is(Revision revision, Node node, Member.State state) {

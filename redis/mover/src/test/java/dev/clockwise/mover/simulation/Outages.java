@@ -130,7 +130,7 @@ final class Outages {
         };
     }
 
-    private void atPublish(int skipped, Runnable fault) {
+    void atPublish(int skipped, Runnable fault) {
         cues.published(any -> true, skipped == 0 ? fault : () -> atPublish(skipped - 1, fault));
     }
 
@@ -199,7 +199,7 @@ final class Outages {
     }
 
     private Gate aWhile() {
-        Gate end = world.chance(50) ? cues.millis(1, 7000) : cues.millis(400, 7000);
+        Gate end = cues.millis(world.chance(50) ? 1 : 400, 7000);
         end.then(cast.traffic::burst);
         return end;
     }

@@ -15,6 +15,7 @@ import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +99,8 @@ final class ReplicatedRun {
         return violations;
     }
 
-    Scenes scenes() {
-        return new Scenes(cast, outages);
+    <S> S scenes(BiFunction<Cast, Outages, S> kind) {
+        return kind.apply(cast, outages);
     }
 
     private void judge(HistoryEntry entry) {
@@ -115,7 +116,7 @@ final class ReplicatedRun {
     }
 
     void moveWithoutDeadNode() {
-        Topology target = scenes().deadNode();
+        Topology target = scenes(MoveScenes::new).deadNode();
         awaitClients();
         moveInPeace(target);
     }

@@ -1,31 +1,34 @@
 package dev.clockwise.mover.simulation;
 
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** The main trouble of a seed of {@link ReplicatedRun}. */
 enum ReplicationPlot {
     CALM(ReplicatedRun::moveInPeace),
     DEAD_NODE(ReplicatedRun::moveWithoutDeadNode),
-    STORM(scene(Scenes::storm)),
-    MOVE_IN_A_STORM(scene(Scenes::moveInAStorm)),
-    MOVE_IN_AN_OUTAGE(scene(Scenes::moveInAnOutage)),
-    CRASH(scene(Scenes::crash)),
-    ABSENCE(scene(Scenes::absence)),
-    TWO_OUTAGES(scene(Scenes::twoOutages)),
-    OVERTAKEN_PUT(scene(Scenes::overtakenPut)),
-    UNCONFIRMED_DELETE(scene(Scenes::unconfirmedDelete)),
-    OLD_ROUTER(scene(Scenes::oldRouter)),
-    DEPOSED_PRIMARY(scene(Scenes::deposedPrimary)),
-    MISSED_RETURN(scene(Scenes::missedReturn)),
-    SLEEPING_ROUTER(scene(Scenes::sleepingRouter)),
-    RELAPSE(scene(Scenes::relapse)),
-    DEAD_REFILLER(scene(Scenes::deadRefiller)),
-    LOST_REPLY(scene(Scenes::lostReply)),
-    LOST_SOURCE(scene(Scenes::lostSource)),
-    FAILOVER_IN_THE_LAST_HOLD(scene(Scenes::failoverInTheLastHold)),
-    UNKNOWN_SERVER(scene(Scenes::unknownServer)),
-    LATE_REMOVAL(scene(Scenes::lateRemoval)),
-    DISASTER(scene(Scenes::disaster));
+    STORM(scene(WriteScenes::new, WriteScenes::storm)),
+    MOVE_IN_A_STORM(scene(MoveScenes::new, MoveScenes::moveInAStorm)),
+    MOVE_IN_AN_OUTAGE(scene(MoveScenes::new, MoveScenes::moveInAnOutage)),
+    CRASH(scene(RefillScenes::new, RefillScenes::crash)),
+    ABSENCE(scene(RefillScenes::new, RefillScenes::absence)),
+    TWO_OUTAGES(scene(RefillScenes::new, RefillScenes::twoOutages)),
+    OVERTAKEN_PUT(scene(WriteScenes::new, WriteScenes::overtakenPut)),
+    UNCONFIRMED_DELETE(scene(WriteScenes::new, WriteScenes::unconfirmedDelete)),
+    OLD_ROUTER(scene(WriteScenes::new, WriteScenes::oldRouter)),
+    DEPOSED_PRIMARY(scene(WriteScenes::new, WriteScenes::deposedPrimary)),
+    MISSED_RETURN(scene(WriteScenes::new, WriteScenes::missedReturn)),
+    SLEEPING_ROUTER(scene(WriteScenes::new, WriteScenes::sleepingRouter)),
+    RELAPSE(scene(RefillScenes::new, RefillScenes::relapse)),
+    DEAD_REFILLER(scene(RefillScenes::new, RefillScenes::deadRefiller)),
+    LOST_REPLY(scene(WriteScenes::new, WriteScenes::lostReply)),
+    LOST_SOURCE(scene(RefillScenes::new, RefillScenes::lostSource)),
+    FAILOVER_IN_THE_LAST_HOLD(scene(MoveScenes::new, MoveScenes::failoverInTheLastHold)),
+    UNKNOWN_SERVER(scene(MoveScenes::new, MoveScenes::unknownServer)),
+    LATE_REMOVAL(scene(MoveScenes::new, MoveScenes::lateRemoval)),
+    LATE_PUT(scene(WriteScenes::new, WriteScenes::latePut)),
+    LONG_SLEEP(scene(MoveScenes::new, MoveScenes::longSleep)),
+    DISASTER(scene(RefillScenes::new, RefillScenes::disaster));
 
     @SuppressWarnings("ImmutableEnumChecker") // these are methods without state
     final Consumer<ReplicatedRun> round;
@@ -34,8 +37,8 @@ enum ReplicationPlot {
         this.round = round;
     }
 
-    private static Consumer<ReplicatedRun> scene(Consumer<Scenes> scene) {
-        return run -> scene.accept(run.scenes());
+    private static <S> Consumer<ReplicatedRun> scene(BiFunction<Cast, Outages, S> scenes, Consumer<S> scene) {
+        return run -> scene.accept(run.scenes(scenes));
     }
 
     static ReplicationPlot of(long seed) {

@@ -1,8 +1,8 @@
 package dev.clockwise.mover.simulation;
 
 /**
- * The rules of replication that can be taken away from outside, by their names in the model checker. Each has the plot in
- * which it is needed most.
+ * The rules of replication that can be taken away from outside, by their names in the model checker. That lacks HINT_COUNT
+ * and EXPIRY. Each has the plot in which it is needed most.
  */
 enum ReplicationRule {
     /** A server that has restarted or was flushed counts as down. */
@@ -37,6 +37,8 @@ enum ReplicationRule {
     JOINER(ReplicationPlot.ABSENCE),
     /** A refill first raises the version at all primaries. */
     ENTER_PRIMARY(ReplicationPlot.MISSED_RETURN),
+    /** And at the joining node. */
+    ENTER_JOINER(ReplicationPlot.LATE_PUT),
     /** A full refill scans the joining node too. */
     SCAN_BOTH(ReplicationPlot.CRASH),
     /** The end of a refill is published by compare-and-set. */

@@ -39,6 +39,10 @@ final class ReplicationSabotage implements Tampering {
             case INCARNATION -> hideRestart(session, command);
             case ENTER -> command.isStep("enter") && !isOfRefill(session) ? server.script.counts() : null;
             case ENTER_PRIMARY -> enterOnlyBeforeWrites(session, command);
+            case ENTER_JOINER ->
+                (command.isStep("enter") || command.isStep("report")) && !is(server, State.IN_SYNC)
+                        ? server.script.counts()
+                        : null;
             case PRIMARY_VERSION -> take ? session.run(underNewest(server, command)) : null;
             case REPLICA_VERSION -> put ? session.run(underNewest(server, command)) : null;
             case GUARD -> put ? forget(server, ModelScript.GUARDS) : null;
@@ -46,7 +50,7 @@ final class ReplicationSabotage implements Tampering {
             case ALL -> put && server.hasScript && !session.wire.program.isMover() ? putLater(server, command) : null;
             case HINT -> take ? session.run(command.with(ModelScript.OWN, "0")) : null;
             case HINT_COUNT -> command.isStep("enter") ? recountHints(server) : null;
-            case SCAN_BOTH -> command.is("SCAN") && isJoining(server) ? Resp.array(Resp.text("0"), Resp.array()) : null;
+            case SCAN_BOTH -> command.is("SCAN") && is(server, State.JOINING) ? Resp.array(Resp.text("0"), Resp.array()) : null;
             case EXPIRY -> take ? session.run(command).replaceAll("string\r\n:\\d+", "string\r\n:99999999") : null;
             default -> null;
         };
@@ -104,10 +108,10 @@ final class ReplicationSabotage implements Tampering {
         return null;
     }
 
-    private boolean isJoining(ModelServer server) {
+    private boolean is(ModelServer server, State state) {
         Revision newest = cast.store.newest();
         return newest.topology().nodes().stream()
-                .anyMatch(node -> cast.server(node) == server && Copies.is(newest, node, State.JOINING));
+                .anyMatch(node -> cast.server(node) == server && Copies.is(newest, node, state));
     }
 
     @Override
