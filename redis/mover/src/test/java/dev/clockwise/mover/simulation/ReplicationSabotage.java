@@ -50,7 +50,8 @@ final class ReplicationSabotage implements Tampering {
             case ALL -> put && server.hasScript && !session.wire.program.isMover() ? putLater(server, command) : null;
             case HINT -> take ? session.run(command.with(ModelScript.OWN, "0")) : null;
             case HINT_COUNT -> command.isStep("enter") ? recountHints(server) : null;
-            case SCAN_BOTH -> command.is("SCAN") && is(server, State.JOINING) ? Resp.array(Resp.text("0"), Resp.array()) : null;
+            case SCAN_BOTH ->
+                command.is("SCAN") && is(server, State.JOINING) ? Resp.array(Resp.text("0"), Resp.array()) : null;
             case EXPIRY -> take ? session.run(command).replaceAll("string\r\n:\\d+", "string\r\n:99999999") : null;
             default -> null;
         };
