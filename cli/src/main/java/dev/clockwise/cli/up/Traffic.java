@@ -58,8 +58,10 @@ final class Traffic implements AutoCloseable {
                 round(round);
                 Revision now = served.get();
                 String sync = sync(now);
-                boolean news =
-                        !topology.equals(reported) || !sync.equals(reportedSync) || misses + old + errors > faults;
+                boolean news = reported == null
+                        || !topology.equals(reported)
+                        || !sync.equals(reportedSync)
+                        || misses + old + errors > faults;
                 if (topology.equals(now.topology()) && (news || round % QUIET_ROUNDS == 0)) {
                     report(topology, sync);
                     reported = topology;
