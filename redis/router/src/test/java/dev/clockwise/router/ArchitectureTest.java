@@ -29,6 +29,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.client",
                         "dev.clockwise.router.route",
                         "dev.clockwise.router.replication",
+                        "dev.clockwise.router.hot",
                         "dev.clockwise.router.channels",
                         "dev.clockwise.router.redis",
                         "dev.clockwise.router"),

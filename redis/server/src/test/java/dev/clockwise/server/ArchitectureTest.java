@@ -17,6 +17,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise.server.page",
                         "dev.clockwise.server.front",
+                        "dev.clockwise.server.hot",
                         "dev.clockwise.server.document",
                         "dev.clockwise.server",
                         "dev.clockwise.server.admin"),
@@ -30,6 +31,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",
                         "com.sun.management",
+                        "org.apache.datasketches.frequencies",
                         "io.netty..",
                         "io.prometheus..",
                         "java.io",

@@ -21,6 +21,7 @@ public final class PendingReply {
     private @Nullable ByteBuf request;
 
     private @Nullable ReplyGate gate;
+    private @Nullable Runnable beforeLeaving;
     private boolean dropped;
 
     /** Lets go of what is to become the reply. */
@@ -68,6 +69,11 @@ public final class PendingReply {
         return dropped || session.isClosed();
     }
 
+    /** Runs something when the reply is there, before the client can see it. */
+    public void beforeLeaving(Runnable action) {
+        beforeLeaving = action;
+    }
+
     /** From now on a node's reply waits for this gate. The router's own errors do not. */
     public ReplyGate gate() {
         ReplyGate closed = new ReplyGate(this);
@@ -88,6 +94,9 @@ public final class PendingReply {
         ByteBuf bytes = gate == null || isDropped() ? arrived : gate.pass(arrived);
         if (bytes == null) {
             return;
+        }
+        if (beforeLeaving != null) {
+            beforeLeaving.run();
         }
         int length = bytes.readableBytes();
         ByteBuf admitted = session.admit(this, bytes);

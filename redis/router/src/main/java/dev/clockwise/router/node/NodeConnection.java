@@ -139,6 +139,11 @@ public final class NodeConnection {
         name.role = name.role == Role.MOVER ? Role.MOVER : Role.ONLOOKER;
     }
 
+    /** Like {@link #listen}, for a connection that reads keys for clients. It obeys the fence. */
+    public void listenUnderFence(PushListener listener) {
+        pushes = listener;
+    }
+
     /** Lets this new connection pass every fence. It must never write a key, or read one for a client. */
     public NodeConnection onlooker() {
         name.role = Role.ONLOOKER;

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * A call that the router makes for itself. It is sent at most once. Used in one event loop.
+ * A call that the router makes for itself. Only a read may be sent twice. Used in one event loop.
  *
  * @hidden internal
  */
@@ -16,7 +16,16 @@ public final class OwnCall extends Call {
 
     /** A call that owns its frame. The reply is valid only while {@code onReply} runs. */
     public OwnCall(ByteBuf frame, Consumer<ByteBuf> onReply, Consumer<Failure> onFailure) {
-        super(frame, false);
+        this(frame, false, onReply, onFailure);
+    }
+
+    /** A call that changes nothing. If it stays unanswered, nobody needs to fear its late arrival. */
+    public static OwnCall read(ByteBuf frame, Consumer<ByteBuf> onReply, Consumer<Failure> onFailure) {
+        return new OwnCall(frame, true, onReply, onFailure);
+    }
+
+    private OwnCall(ByteBuf frame, boolean read, Consumer<ByteBuf> onReply, Consumer<Failure> onFailure) {
+        super(frame, read);
         this.onReply = onReply;
         this.onFailure = onFailure;
     }

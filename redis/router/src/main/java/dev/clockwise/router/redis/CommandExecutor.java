@@ -8,6 +8,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns each command of one event loop until its reply. It sends the command to the nodes that the {@link Planner} names, or
@@ -43,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 final class CommandExecutor {
     final BlockingCommands blocking;
     final ReplicatedWrites replicated;
+    final @Nullable NearReads near;
     private final FleetLoop loop;
     private final Planner planner;
     private final Scripts scripts;
@@ -54,19 +57,16 @@ final class CommandExecutor {
     /** The client that has waited longest is first. Its commands are in their order. */
     private final Map<RedisClient, SortedSet<Command>> waiting = new LinkedHashMap<>();
 
-    CommandExecutor(
-            FleetLoop loop,
-            Planner planner,
-            Scripts scripts,
-            LocalCommands local,
-            MoveWaits moveWaits,
-            Replicator replicator) {
+    CommandExecutor(FleetLoop loop, Planner planner, LocalCommands local, SharedParts shared) {
         this.loop = loop;
         this.planner = planner;
-        this.scripts = scripts;
+        this.scripts = shared.scripts();
         this.local = local;
-        this.moveWaits = moveWaits;
-        this.replicated = new ReplicatedWrites(loop, planner, replicator);
+        this.moveWaits = shared.waits();
+        this.replicated = new ReplicatedWrites(
+                loop, planner, new Replicator(loop, shared.replication(), shared.onNewerVersion()));
+        NearCache cache = shared.nearCache();
+        this.near = cache == null ? null : new NearReads(loop, planner, cache, this::resume);
         this.blocking = new BlockingCommands(loop, planner, replicated, this::retry);
         this.listing = new KeyListing(planner);
         this.hub = new SubscriptionHub(loop);
@@ -78,6 +78,9 @@ final class CommandExecutor {
         Node owner = null;
         command.attempts++;
         try {
+            if (near != null && near.answers(command, table)) {
+                return;
+            }
             if (command.treatment == Treatment.KEYED) {
                 Node only = planner.onlyOwner(table, command.spec, request);
                 if (only != null && table.membership() != null) {

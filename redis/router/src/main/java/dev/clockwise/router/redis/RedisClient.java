@@ -9,6 +9,7 @@ import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What Redis keeps for a connection: name, transaction and subscriptions. Used in the event loop of its session. */
 public final class RedisClient implements ClientSession.Handler {
@@ -17,6 +18,9 @@ public final class RedisClient implements ClientSession.Handler {
     final Transaction transaction;
     final Subscriptions subscriptions;
     final Receipts receipts = new Receipts();
+
+    /** Null without a near cache. */
+    final NearReads.@Nullable Marks marks;
     /** The name that the client gave itself; empty if none. */
     String name = "";
     /** The generation of the table when its last request was taken. A held one may leave later, but nothing follows it then. */
@@ -32,6 +36,7 @@ public final class RedisClient implements ClientSession.Handler {
         this.session = session;
         this.transaction = new Transaction(this, commands.planner, commands.executor);
         this.subscriptions = new Subscriptions(session);
+        this.marks = commands.executor.near == null ? null : commands.executor.near.newMarks();
     }
 
     @Override

@@ -4,10 +4,9 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.hot.Sampler;
 import dev.clockwise.router.node.Memory;
-import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandKind;
@@ -26,24 +25,18 @@ public final class RedisCommands {
     private final FleetLoop loop;
     private final Admission admission;
     private final LearnedCommands learned;
+    private final Sampler sampler;
     private final Set<RedisClient> here = new LinkedHashSet<>();
 
-    RedisCommands(
-            FleetLoop loop,
-            Planner planner,
-            LearnedCommands learned,
-            Scripts scripts,
-            Clients clients,
-            Admission admission,
-            MoveWaits waits,
-            Replicator replicator) {
+    RedisCommands(FleetLoop loop, Planner planner, Admission admission, SharedParts shared) {
         this.loop = loop;
         this.planner = planner;
-        this.learned = learned;
-        this.clients = clients;
+        this.learned = shared.learned();
+        this.clients = shared.clients();
         this.admission = admission;
-        this.executor = new CommandExecutor(
-                loop, planner, scripts, new LocalCommands(clients, new Login(admission.users())), waits, replicator);
+        this.sampler = new Sampler(loop, planner, shared.samples());
+        this.executor =
+                new CommandExecutor(loop, planner, new LocalCommands(clients, new Login(admission.users())), shared);
         loop.routes(new RouteRevalidator(planner, learned));
         loop.watch(this::tableChanged);
     }
@@ -99,6 +92,7 @@ public final class RedisCommands {
         if (smallRead) {
             pending.onlyReads(request.frame());
         }
+        sampler.see(table, spec, request);
         executor.execute(new Command(client, spec, treatment, request, pending), table);
         return true;
     }

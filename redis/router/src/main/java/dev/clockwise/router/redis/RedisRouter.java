@@ -5,10 +5,12 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.NearCache;
+import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationMeter;
-import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.replication.Supervisor;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
@@ -18,16 +20,17 @@ import dev.clockwise.router.route.ReplicaPolicy;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Puts a router together: the fleet, the key policy, and what its event loops share. Thread-safe. */
 public final class RedisRouter implements AutoCloseable {
     private final KeyPolicy policy;
     private final Fleet fleet;
     private final LearnedCommands learned;
-    private final Scripts scripts;
+
     private final Clients clients = new Clients();
     private final ReplicationMeter replication = new ReplicationMeter();
-    private final Supervisor supervisor;
+    private final SharedParts shared;
 
     /**
      * Starts a router. The source and the environment stay the caller's.
@@ -36,36 +39,56 @@ public final class RedisRouter implements AutoCloseable {
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public RedisRouter(TopologySource source, Environment environment, FleetOptions options, Duration standInLife) {
+        this(source, environment, options, standInLife, KeySamples.NONE, null);
+    }
+
+    /**
+     * The same for a router that looks after hot keys.
+     *
+     * @param samples gets about every 64th command's key
+     * @param near null for no near cache. It caches the keys that {@link NearCache#keep} gives it
+     */
+    public RedisRouter(
+            TopologySource source,
+            Environment environment,
+            FleetOptions options,
+            Duration standInLife,
+            KeySamples samples,
+            @Nullable NearCacheOptions near) {
         FailoverPolicy standIns =
                 new FailoverPolicy(standInLife, environment.loops().get(0).ticker());
         policy = new Holds(new ReplicaPolicy(options.replication(), standIns));
         fleet = Fleet.start(source, environment, options, standIns, Incarnation::check);
         FleetLoop first = fleet.controlLoop();
         learned = LearnedCommands.learning(first);
-        scripts = new Scripts(first, fleet.table());
+        Scripts scripts = new Scripts(first, fleet.table());
         first.watch(scripts);
         first.loop().execute(scripts::start);
         first.watch(standIns.watcherOfMoves(first, fleet.table()));
         TrackingGuard guard = new TrackingGuard(first);
         first.watch(guard);
         first.loop().execute(() -> guard.changed(first.table()));
-        supervisor = new Supervisor(fleet, source, replication);
+        Supervisor supervisor = new Supervisor(fleet, source, replication);
         first.watch(supervisor);
         first.loop().execute(() -> supervisor.changed(first.table()));
+        NearCache cache = near == null ? null : new NearCache(first, fleet.table(), policy, near);
+        if (cache != null) {
+            first.watch(cache);
+            first.loop().execute(() -> cache.changed(first.table()));
+        }
+        shared = new SharedParts(
+                learned, scripts, clients, fleet.waits(), replication, supervisor::readStore, samples, cache);
     }
 
     /** Makes the part that serves the clients of one event loop. */
     public RedisCommands commands(FleetLoop loop, Admission admission) {
         Planner planner = new Planner(loop, policy, admission.together());
-        return new RedisCommands(
-                loop,
-                planner,
-                learned,
-                scripts,
-                clients,
-                admission,
-                fleet.waits(),
-                new Replicator(loop, replication, supervisor::readStore));
+        return new RedisCommands(loop, planner, admission, shared);
+    }
+
+    /** Its near cache; null if it has none. */
+    public @Nullable NearCache nearCache() {
+        return shared.nearCache();
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */

@@ -96,6 +96,15 @@ final class Transaction {
         return open;
     }
 
+    boolean isWatching() {
+        return watching;
+    }
+
+    /** The keys that its commands may write. */
+    List<byte[]> writtenKeys() {
+        return written;
+    }
+
     /** About how many bytes it holds. */
     long bytes() {
         return bytes;

@@ -177,6 +177,20 @@ public final class Planner {
         return copies;
     }
 
+    /** Like {@link #keysOf}; none if they cannot be known. */
+    public List<byte[]> knownKeysOf(CommandSpec spec, Request request) {
+        try {
+            return keysOf(spec, request);
+        } catch (RefusedException unknown) {
+            return List.of();
+        }
+    }
+
+    /** The node that serves a key's reads now; {@link Node#NONE} if none does. */
+    public Node reader(RoutingTable table, byte[] key) {
+        return server(table, policy, key, KeyPolicy.Use.READ);
+    }
+
     /** A node for a command without keys. */
     public Node anyNode() {
         return require(loop.any());

@@ -11,10 +11,10 @@ import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.hot.KeySamples;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.replication.ReplicationMeter;
-import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
@@ -237,12 +237,16 @@ class CommandExecutorTest {
                     .submit(() -> new RedisCommands(
                                     loop,
                                     new Planner(loop, policy, MultiKeyRule.SAME_NODE),
-                                    LearnedCommands.learning(loop),
-                                    new Scripts(loop, loop.table()),
-                                    new Clients(),
                                     Admission.OPEN,
-                                    fleet.router().fleet().waits(),
-                                    new Replicator(loop, new ReplicationMeter(), () -> {}))
+                                    new SharedParts(
+                                            LearnedCommands.learning(loop),
+                                            new Scripts(loop, loop.table()),
+                                            new Clients(),
+                                            fleet.router().fleet().waits(),
+                                            new ReplicationMeter(),
+                                            () -> {},
+                                            KeySamples.NONE,
+                                            null))
                             .open(Limits.DEFAULT, replies))
                     .get();
             loop.loop()

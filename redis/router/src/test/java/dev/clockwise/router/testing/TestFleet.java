@@ -9,6 +9,7 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.OwnCall;
@@ -67,8 +68,19 @@ public class TestFleet implements AutoCloseable, FleetEvents {
 
     private TestFleet(Path folder, Topology first, Duration replyTimeout, UnaryOperator<FleetOptions> options)
             throws IOException {
+        this(folder, first, replyTimeout, options, null);
+    }
+
+    private TestFleet(
+            Path folder,
+            Topology first,
+            Duration replyTimeout,
+            UnaryOperator<FleetOptions> options,
+            @Nullable NearCacheOptions near)
+            throws IOException {
         this(folder, first);
-        TestListener listener = new TestListener(openSource(), options.apply(options(replyTimeout)), STAND_IN_LIFE);
+        TestListener listener =
+                new TestListener(openSource(), options.apply(options(replyTimeout)), STAND_IN_LIFE, near);
         closeLater(listener::close);
         attach(listener.router(), listener.port());
     }
@@ -119,6 +131,13 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     public static TestFleet of(Path folder, List<Integer> ports, UnaryOperator<FleetOptions> options)
             throws IOException {
         return new TestFleet(folder, ring(nodes(ports)), Duration.ofSeconds(1), options);
+    }
+
+    /** A listener with a near cache. */
+    public static TestFleet withNearCache(
+            Path folder, List<Integer> ports, NearCacheOptions near, UnaryOperator<FleetOptions> options)
+            throws IOException {
+        return new TestFleet(folder, ring(nodes(ports)), Duration.ofSeconds(5), options, near);
     }
 
     /** A listener in front of these nodes. */

@@ -4,6 +4,8 @@ import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.redis.Admission;
@@ -21,6 +23,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A router with two event loops behind a plain socket: no users, TLS or client timeouts. */
 final class TestListener implements AutoCloseable {
@@ -29,8 +32,8 @@ final class TestListener implements AutoCloseable {
     private final RedisRouter router;
     private final Channel channel;
 
-    TestListener(TopologySource source, FleetOptions options, Duration standInLife) {
-        router = new RedisRouter(source, loops, options, standInLife);
+    TestListener(TopologySource source, FleetOptions options, Duration standInLife, @Nullable NearCacheOptions near) {
+        router = new RedisRouter(source, loops, options, standInLife, KeySamples.NONE, near);
         List<FleetLoop> serving = router.fleet().loops();
         List<RedisCommands> commands = serving.stream()
                 .map(loop -> router.commands(loop, Admission.OPEN))

@@ -1,0 +1,211 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.router.hot.NearCache;
+import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One hot counter is read and written through two routers with near caches, under faults, a move and a failover. */
+class NearCacheHistoryTest {
+
+    private static final int READS = 100_000;
+    private static final int PIPELINE = 8;
+    private static final long LEASE = NearCacheOptions.DEFAULT.lease().toNanos();
+    private static final byte[] KEY = "hot".getBytes(UTF_8);
+
+    /** When each value was acknowledged. */
+    private final Map<Long, Long> acknowledgedAt = new ConcurrentHashMap<>();
+
+    private final AtomicLong reads = new AtomicLong();
+    private final AtomicLong writes = new AtomicLong();
+    private final Queue<String> wrongs = new ConcurrentLinkedQueue<>();
+
+    /** No write is open while a node is killed. Such a write may be seen and then vanish, even without a cache. */
+    private final ReadWriteLock writing = new ReentrantReadWriteLock(true);
+
+    private volatile boolean over;
+
+    @Test
+    void noClientMissesItsWriteNoValueGoesBackAndNoAnswerOutlivesTheLease(@TempDir Path folder) throws Exception {
+        List<RedisServer> servers = new ArrayList<>();
+        List<FaultProxy> proxies = new ArrayList<>();
+        List<TestFleet> routers = new ArrayList<>();
+        List<Thread> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 3; i++) {
+                servers.add(RedisServer.start());
+                proxies.add(FaultProxy.start(servers.get(i).port()));
+            }
+            for (int i = 0; i < 2; i++) {
+                routers.add(TestFleet.withNearCache(
+                        folder,
+                        proxies.stream().map(FaultProxy::port).toList(),
+                        NearCacheOptions.DEFAULT,
+                        UnaryOperator.identity()));
+            }
+            move(routers.get(0), topology -> topology.withReplicas(2));
+            for (TestFleet router : routers) {
+                cache(router).keep(List.of(KEY));
+                for (int writeEvery : List.of(20, Integer.MAX_VALUE)) {
+                    clients.add(new Thread(() -> runClient(router, writeEvery), "client"));
+                }
+            }
+            clients.forEach(Thread::start);
+            for (int round = 0; round < 4; round++) {
+                awaitHits(routers);
+                FaultProxy primary = proxies.get(primary(routers.get(0)));
+                long resets = cache(routers.get(1)).meter().resets();
+                primary.cutOff("HELLO");
+                await(() -> cache(routers.get(1)).meter().resets() > resets);
+                primary.become(Fault.NONE);
+                awaitHits(routers);
+                killTracking(servers.get(primary(routers.get(0))));
+            }
+            String first = routers.get(0).owner("hot");
+            move(routers.get(0), topology -> topology.minus(first));
+            awaitHits(routers);
+            writing.writeLock().lock();
+            try {
+                servers.get(primary(routers.get(0))).close();
+                await(() -> routers.stream()
+                        .allMatch(router -> !router.revision()
+                                .replication()
+                                .orElseThrow()
+                                .notInSync()
+                                .isEmpty()));
+            } finally {
+                writing.writeLock().unlock();
+            }
+            awaitHits(routers);
+            await(() -> reads.get() >= READS);
+        } finally {
+            over = true;
+            for (Thread client : clients) {
+                client.join();
+            }
+            routers.forEach(TestFleet::close);
+            proxies.forEach(FaultProxy::close);
+            servers.forEach(RedisServer::close);
+        }
+        assertThat(wrongs).isEmpty();
+    }
+
+    private static NearCache cache(TestFleet router) {
+        return requireNonNull(router.router().nearCache());
+    }
+
+    private static int primary(TestFleet router) {
+        return router.owner("hot").charAt(0) - 'a';
+    }
+
+    /** Both caches answer, while the key changes. */
+    private void awaitHits(List<TestFleet> routers) {
+        long written = writes.get();
+        for (TestFleet router : routers) {
+            long hits = cache(router).meter().hits();
+            await(() ->
+                    !wrongs.isEmpty() || (cache(router).meter().hits() > hits + 2000 && writes.get() > written + 10));
+        }
+    }
+
+    private static void move(TestFleet router, UnaryOperator<Topology> change) {
+        try (TopologySource source = TopologySource.open(router.file());
+                Mover mover = Mover.open(source, MoveOptions.of("test").withSaving(false))) {
+            Topology before = source.current().topology();
+            Outcome outcome = mover.replicate(before, change.apply(before));
+            assertThat(outcome.problem()).isNull();
+            await(() -> router.revision().version() >= outcome.revision().version());
+        }
+    }
+
+    private static void killTracking(RedisServer server) throws IOException {
+        try (TestClient direct = server.connect()) {
+            Matcher tracking = Pattern.compile("(?m)^id=(\\d+) .* flags=\\w*t").matcher(direct.ask("CLIENT LIST"));
+            while (tracking.find()) {
+                direct.ask("CLIENT KILL ID " + tracking.group(1));
+            }
+        }
+    }
+
+    private void runClient(TestFleet router, int writeEvery) {
+        try (TestClient talk = router.talk()) {
+            long least = 0;
+            for (int round = 1; !over; round++) {
+                least = round % writeEvery == 0 ? Math.max(least, write(talk)) : least;
+                long start = System.nanoTime();
+                talk.send("GET hot\r\n".repeat(PIPELINE).getBytes(UTF_8));
+                for (int i = 0; i < PIPELINE; i++) {
+                    least = check(new String(talk.read(), UTF_8), least, start);
+                }
+                LockSupport.parkNanos(200_000);
+            }
+        } catch (IOException | RuntimeException e) {
+            wrongs.add(e.toString());
+        }
+    }
+
+    /** Returns the new value, or 0 if it is unknown. */
+    private long write(TestClient talk) throws IOException {
+        if (!writing.readLock().tryLock()) {
+            return 0;
+        }
+        try {
+            String reply = talk.ask("INCR hot");
+            long value =
+                    reply.startsWith(":") ? Long.parseLong(reply.substring(1).strip()) : 0;
+            acknowledgedAt.put(value, System.nanoTime());
+            writes.incrementAndGet();
+            return value;
+        } finally {
+            writing.readLock().unlock();
+        }
+    }
+
+    /** Returns the least value that the client may read from now on. */
+    private long check(String reply, long least, long start) {
+        if (reply.startsWith("-")) {
+            return least;
+        }
+        reads.incrementAndGet();
+        long value = reply.startsWith("$-1")
+                ? 0
+                : Long.parseLong(reply.lines().toList().get(1));
+        Long replacedAt = acknowledgedAt.get(value + 1);
+        if (value < least) {
+            wrongs.add("read " + value + " after its own write or read of " + least);
+        } else if (replacedAt != null && start - replacedAt > LEASE) {
+            wrongs.add("read " + value + ", which was replaced " + (start - replacedAt) + " ns before");
+        }
+        return Math.max(least, value);
+    }
+}

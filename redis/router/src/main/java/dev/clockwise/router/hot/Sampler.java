@@ -1,0 +1,62 @@
+package dev.clockwise.router.hot;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Samples about every 64th command. The gaps are random, because a fixed one would meet the same key again and again in a
+ * client that repeats a pipeline. Used in one event loop.
+ */
+public final class Sampler {
+
+    /** The mean gap. */
+    public static final int GAP = 64;
+
+    private final FleetLoop loop;
+    private final Planner planner;
+    private final KeySamples samples;
+    private int left = GAP;
+
+    /** The sampler of one event loop. */
+    public Sampler(FleetLoop loop, Planner planner, KeySamples samples) {
+        this.loop = loop;
+        this.planner = planner;
+        this.samples = samples;
+    }
+
+    /** Sees a command that was accepted. */
+    public void see(RoutingTable table, CommandSpec spec, Request request) {
+        if (--left == 0) {
+            sample(table, spec, request);
+        }
+    }
+
+    /** Of several keys, one stands for all. */
+    private void sample(RoutingTable table, CommandSpec spec, Request request) {
+        left = GAP;
+        if (samples == KeySamples.NONE) {
+            return;
+        }
+        RandomGenerator random = loop.random();
+        left = random.nextInt(1, 2 * GAP);
+        List<byte[]> keys = spec.kind() == CommandKind.KEYLESS ? List.of() : planner.knownKeysOf(spec, request);
+        if (keys.isEmpty()) {
+            return;
+        }
+        byte[] key = keys.get(random.nextInt(keys.size()));
+        KeySamples.Access access = spec.kind() != CommandKind.READ
+                ? KeySamples.Access.WRITE
+                : Query.isCacheable(spec) && !planner.isCopied(table, spec)
+                        ? KeySamples.Access.CACHEABLE
+                        : KeySamples.Access.READ;
+        Node node = planner.reader(table, key);
+        samples.add(key, access, node.isNone() ? Planner.ownerOf(table, key) : node, GAP * keys.size());
+    }
+}

@@ -1,0 +1,188 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.hot.Answer;
+import dev.clockwise.router.hot.HotKey;
+import dev.clockwise.router.hot.HotKeySet;
+import dev.clockwise.router.hot.NearCache;
+import dev.clockwise.router.hot.Query;
+import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers one event loop's reads of hot keys from the {@link NearCache}, and keeps each client's order. A client never gets
+ * an answer that was confirmed before its own last write, or before its last read of a hot key at a node. Used in that loop.
+ */
+final class NearReads {
+
+    /** What the cache must know of one client. */
+    static final class Marks {
+
+        /** The number of its last command that may have written, or has read a hot key at a node. */
+        private long uncached;
+
+        /** Whether {@link #time} lies before that command's reply. */
+        private boolean behind;
+
+        private long time;
+
+        /** The keys that were ever hot when it last read one. An earlier command may have read a key that is hot only now. */
+        private long additions;
+
+        /** The read that waits for a fill, and what that has brought. */
+        private @Nullable Command waiting;
+
+        private boolean filled;
+        private @Nullable Answer answer;
+
+        private void bypassed(long number) {
+            uncached = Math.max(uncached, number);
+            behind = true;
+        }
+    }
+
+    private final FleetLoop loop;
+    private final Planner planner;
+    private final NearCache cache;
+    private final Consumer<RedisClient> resume;
+
+    NearReads(FleetLoop loop, Planner planner, NearCache cache, Consumer<RedisClient> resume) {
+        this.loop = loop;
+        this.planner = planner;
+        this.cache = cache;
+        this.resume = resume;
+    }
+
+    /** The marks of a client that has just come. */
+    Marks newMarks() {
+        Marks marks = new Marks();
+        marks.additions = cache.keys().additions();
+        marks.time = loop.nanoTime() - TimeUnit.HOURS.toNanos(1);
+        return marks;
+    }
+
+    /**
+     * Sees each command before it is planned. Returns whether it has answered it.
+     *
+     * @throws HeldException if the command must wait for a fill, or for the client's earlier replies
+     */
+    boolean answers(Command command, RoutingTable table) {
+        HotKeySet keys = cache.keys();
+        Marks marks = command.client.marks;
+        if (marks == null || command.treatment == Treatment.LOCAL || (keys.isEmpty() && marks.waiting == null)) {
+            return false;
+        }
+        CommandSpec spec = command.spec;
+        Request request = command.request;
+        if (command.treatment == Treatment.KEYED && spec.kind() == CommandKind.READ && spec.onlyKey() > 0) {
+            HotKey key = keys.find(request.frame(), request.start(spec.onlyKey()), request.length(spec.onlyKey()));
+            if (key == null && marks.waiting != command) {
+                return false;
+            }
+            Answer answer = answer(command, table, keys, key, marks);
+            if (answer != null) {
+                command.pending.complete(answer.reply(command.session.protocol()));
+                return true;
+            }
+        } else if (spec.kind() != CommandKind.READ) {
+            markWhenAnswered(command, keys);
+        }
+        marks.bypassed(command.number);
+        return false;
+    }
+
+    /** Null if the read goes to the node. */
+    private @Nullable Answer answer(
+            Command command, RoutingTable table, HotKeySet keys, @Nullable HotKey key, Marks marks) {
+        RedisClient client = command.client;
+        if (marks.waiting == command) {
+            return afterFill(key != null && cache.tracks(key, table), marks);
+        }
+        long answered = command.number - command.session.inFlight();
+        if (key == null
+                || !cache.tracks(key, table)
+                || !Query.isCacheable(command.spec)
+                || planner.isCopied(table, command.spec)
+                || client.transaction.isWatching()
+                || command.number != client.lastCommand
+                || marks.uncached >= command.number
+                || client.lastWrite > answered) {
+            return null;
+        }
+        if (marks.additions != keys.additions()) {
+            marks.additions = keys.additions();
+            marks.bypassed(command.number - 1);
+        }
+        if (marks.uncached > answered) {
+            throw new HeldException();
+        }
+        long now = loop.nanoTime();
+        if (marks.behind) {
+            marks.behind = false;
+            marks.time = now;
+        }
+        Query query = Query.of(command.spec, command.request);
+        Answer kept = cache.find(key, query, marks.time, now);
+        if (kept != null) {
+            return kept;
+        }
+        marks.waiting = command;
+        marks.filled = false;
+        cache.demand(
+                key,
+                query,
+                marks.time,
+                answer -> loop.loop().execute(() -> {
+                    if (marks.waiting == command) {
+                        marks.filled = true;
+                        marks.answer = answer;
+                        resume.accept(client);
+                    }
+                }));
+        throw new HeldException();
+    }
+
+    private @Nullable Answer afterFill(boolean tracked, Marks marks) {
+        if (tracked && !marks.filled) {
+            throw new HeldException();
+        }
+        Answer answer = marks.answer;
+        marks.waiting = null;
+        marks.answer = null;
+        return tracked && answer != null && cache.accepts(answer, loop.nanoTime()) ? answer : null;
+    }
+
+    /** So the other clients of this router see a write as soon as its own client does. */
+    private void markWhenAnswered(Command command, HotKeySet keys) {
+        List<HotKey> written = new ArrayList<>(0);
+        if (command.treatment == Treatment.EVERY && command.spec.kind() == CommandKind.DELETE) {
+            written.addAll(keys.all());
+        } else if (command.spec.name().equals("exec")) {
+            add(command.client.transaction.writtenKeys(), keys, written);
+        } else if (command.treatment != Treatment.TRANSACTION && command.spec.kind() != CommandKind.KEYLESS) {
+            add(planner.knownKeysOf(command.spec, command.request), keys, written);
+        }
+        if (!written.isEmpty()) {
+            command.pending.beforeLeaving(() -> written.forEach(key -> key.written(loop.nanoTime())));
+        }
+    }
+
+    private static void add(List<byte[]> names, HotKeySet keys, List<HotKey> into) {
+        for (byte[] name : names) {
+            HotKey key = keys.find(name);
+            if (key != null) {
+                into.add(key);
+            }
+        }
+    }
+}

@@ -1,0 +1,281 @@
+package dev.clockwise.router.hot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of the near cache, one by one. A proxy can freeze the tracking connection, so that only the rule protects the client. */
+@Tag("every-redis")
+class NearCacheTest {
+
+    private static final Duration LEASE = Duration.ofSeconds(1);
+
+    private RedisServer server;
+    private FaultProxy proxy;
+    private TestFleet fleet;
+    private NearCache cache;
+    private TestClient client;
+    private TestClient direct;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        server = RedisServer.start();
+        proxy = FaultProxy.start(server.port());
+        fleet = TestFleet.withNearCache(
+                folder, List.of(proxy.port()), new NearCacheOptions(LEASE, 100_000), UnaryOperator.identity());
+        cache = requireNonNull(fleet.router().nearCache());
+        client = fleet.talk();
+        direct = server.connect();
+        direct.ask("SET k old");
+        direct.ask("HSET h f v");
+        keep("k", "h");
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        client.close();
+        direct.close();
+        fleet.close();
+        proxy.close();
+        server.close();
+    }
+
+    private void keep(String... keys) {
+        cache.keep(Stream.of(keys).map(key -> key.getBytes(UTF_8)).toList());
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(30))
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(2))
+                .until(condition);
+    }
+
+    private static String bulk(String text) {
+        return "$" + text.length() + "\r\n" + text + "\r\n";
+    }
+
+    /** Asks until the answer comes from a kept entry, and returns it. */
+    private String cached(TestClient talk, String line) {
+        AtomicReference<String> reply = new AtomicReference<>("");
+        until(() -> {
+            long hits = cache.meter().hits();
+            long fills = cache.meter().fills();
+            reply.set(talk.ask(line));
+            return cache.meter().hits() == hits + 1 && cache.meter().fills() == fills;
+        });
+        return reply.get();
+    }
+
+    /** The clients here speak RESP 2, so only the tracking connection begins with HELLO. */
+    private void freezeTracking() throws IOException {
+        proxy.cutOff("HELLO");
+    }
+
+    private long calls(String command) throws IOException {
+        Matcher line = Pattern.compile("cmdstat_" + command + ":calls=(\\d+)").matcher(direct.ask("INFO commandstats"));
+        return line.find() ? Long.parseLong(line.group(1)) : 0;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void cachedRepliesEqualThoseOfTheNode(int protocol) throws IOException {
+        keep("k", "h", "absent");
+        client.ask("HELLO " + protocol);
+        direct.ask("HELLO " + protocol);
+        for (String line : List.of("GET k", "GET absent", "HGET h f", "HGET h none", "HGETALL h", "HGETALL absent")) {
+            assertThat(cached(client, line)).as(line).isEqualTo(direct.ask(line));
+        }
+        assertThat(client.ask("GET h")).startsWith("-WRONGTYPE");
+    }
+
+    @Test
+    void theNodeSeesTouchesInPlaceOfReadsUntilTheKeyIsReleased() throws IOException {
+        cached(client, "GET k");
+        long gets = calls("get");
+        long touches = calls("touch");
+        for (int i = 0; i < 1000; i++) {
+            client.send("GET", "k");
+            client.send("GET", "other");
+        }
+        for (int i = 0; i < 1000; i++) {
+            assertThat(new String(client.read(), UTF_8) + new String(client.read(), UTF_8))
+                    .isEqualTo(bulk("old") + "$-1\r\n");
+        }
+        assertThat(calls("get") - gets).isBetween(1000L, 1500L);
+        until(() -> calls("touch") > touches);
+
+        keep();
+        until(() -> direct.ask("INFO clients").contains("tracking_clients:0"));
+        assertThat(cache.meter().bytes()).isZero();
+        long released = calls("get");
+        client.ask("GET k");
+        assertThat(calls("get")).isEqualTo(released + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL k", "FLUSHALL"})
+    void aChangeAtTheNodeEmptiesTheEntry(String change) throws IOException {
+        cached(client, "GET k");
+        direct.ask(change);
+        until(() -> client.ask("GET k").equals("$-1\r\n"));
+    }
+
+    @Test
+    void aClientSeesItsOwnWriteEvenOfAKeyThatItHasNotNamed() throws IOException {
+        cached(client, "GET k");
+        freezeTracking();
+        client.ask("EVAL return(redis.call('SET','k','new')) 1 other");
+        assertThat(client.ask("GET k")).isEqualTo(bulk("new"));
+    }
+
+    @Test
+    void aReadBehindAWriteInOnePipelineSeesIt() throws IOException {
+        cached(client, "GET k");
+        freezeTracking();
+        client.send(("SET k new\r\nGET k\r\n").getBytes(UTF_8));
+        client.read();
+        assertThat(new String(client.read(), UTF_8)).isEqualTo(bulk("new"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k new", "MSET k new {k}2 x", "MULTI;SET k new;EXEC"})
+    void aClientSeesTheAnsweredWriteOfAnother(String lines) throws IOException {
+        cached(client, "GET k");
+        freezeTracking();
+        try (TestClient writer = fleet.talk()) {
+            for (String line : lines.split(";", -1)) {
+                writer.ask(line);
+            }
+        }
+        assertThat(client.ask("GET k")).isEqualTo(bulk("new"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MGET k", "GETRANGE k 0 -1"})
+    void aValueThatWasReadAtTheNodeNeverGoesBack(String read) throws IOException {
+        cached(client, "GET k");
+        freezeTracking();
+        direct.ask("SET k new");
+        client.send((read + "\r\nGET k\r\n").getBytes(UTF_8));
+        assertThat(new String(client.read(), UTF_8)).contains("new");
+        assertThat(new String(client.read(), UTF_8)).isEqualTo(bulk("new"));
+    }
+
+    @Test
+    void aKeyThatBecomesHotDoesNotGoBackEither() throws IOException {
+        keep("h");
+        until(() -> !cache.isCaching("k".getBytes(UTF_8)));
+        cached(client, "HGET h f");
+        client.ask("GET k");
+        keep("h", "k");
+        try (TestClient other = fleet.talk()) {
+            cached(other, "GET k");
+        }
+        freezeTracking();
+        direct.ask("SET k new");
+        assertThat(client.ask("GET k"))
+                .as("it waits for a fill, because its earlier read may have been newer")
+                .isEqualTo(bulk("new"));
+    }
+
+    @Test
+    void noAnswerOutlivesTheLease() {
+        cached(client, "GET k");
+
+        HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
+        Query get = new Query("get", null);
+        long now = fleet.router().fleet().controlLoop().nanoTime();
+        long mark = now - TimeUnit.HOURS.toNanos(1);
+        until(() -> cache.find(key, get, mark, now) != null);
+        assertThat(cache.find(
+                        key, get, mark, fleet.router().fleet().controlLoop().nanoTime() + 10 * LEASE.toNanos()))
+                .isNull();
+    }
+
+    @Test
+    void aFrozenOrKilledTrackingConnectionIsReplaced() throws IOException {
+        cached(client, "GET k");
+        freezeTracking();
+        direct.ask("SET k new");
+        until(() -> cache.meter().resets() > 0);
+        assertThat(client.ask("GET k")).isEqualTo(bulk("new"));
+        proxy.become(Fault.NONE);
+        assertThat(cached(client, "GET k")).isEqualTo(bulk("new"));
+
+        proxy.resetAll();
+        direct.ask("SET k newer");
+        until(() -> cached(client, "GET k").equals(bulk("newer")));
+    }
+
+    @Test
+    void aReadAfterWatchGoesToTheNode() throws IOException {
+        client.ask("WATCH k");
+        until(() -> cache.isCaching("k".getBytes(UTF_8)));
+        assertThat(client.ask("GET k")).isEqualTo(bulk("old"));
+        client.ask("MULTI");
+        client.ask("GET k");
+        assertThat(client.ask("EXEC")).isEqualTo("*1\r\n" + bulk("old"));
+        assertThat(cache.meter().hits()).isZero();
+    }
+
+    @Test
+    void anEntryEndsWithItsKeyThoughTheNodeReportsNothing() throws Exception {
+
+        direct.ask("PEXPIRE k 60000");
+        cached(client, "GET k");
+        Answer answer = requireNonNull(
+                requireNonNull(cache.keys().find("k".getBytes(UTF_8))).answers.get(new Query("get", null)));
+        assertThat(answer.livesAt(answer.askedAt + TimeUnit.SECONDS.toNanos(1))).isTrue();
+        assertThat(answer.livesAt(answer.askedAt + TimeUnit.SECONDS.toNanos(60)))
+                .isFalse();
+    }
+
+    @Test
+    void aNewOwnerEmptiesTheEntry() throws Exception {
+        cached(client, "GET k");
+        try (RedisServer other = RedisServer.start();
+                TestClient there = other.connect()) {
+            there.ask("SET k moved");
+            fleet.change(
+                    fleet.topology().with(TestFleet.node('a', other.port())).withEpoch(2));
+            assertThat(client.ask("GET k")).isEqualTo(bulk("moved"));
+            assertThat(cached(client, "GET k")).isEqualTo(bulk("moved"));
+        }
+    }
+
+    @Test
+    void aReplyThatDoesNotFitIsNotKept() throws IOException {
+        cached(client, "HGET h f");
+        String large = "x".repeat(150_000);
+        direct.ask("SET k " + large);
+        until(() -> client.ask("GET k").equals(bulk(large)) && !cache.isCaching("k".getBytes(UTF_8)));
+        assertThat(cache.meter().bytes()).isLessThan(1000);
+        assertThat(cache.isCaching("h".getBytes(UTF_8))).isTrue();
+    }
+}
