@@ -84,7 +84,8 @@ class CheckCommandTest {
     @Test
     void jsonHasTheShapeThatScriptsRelyOn() {
         JsonNode json = clean("--json").json();
-        assertThat(json.propertyNames()).containsExactly("topology", "balance", "findings", "count", "keys", "load");
+        assertThat(json.propertyNames())
+                .containsExactly("topology", "balance", "findings", "count", "keys", "load", "hints");
         assertThat(json.get("topology").propertyNames())
                 .containsExactly("name", "rule", "epoch", "nodes", "replicas", "placementFingerprint");
         assertThat(json.get("findings")).isEmpty();

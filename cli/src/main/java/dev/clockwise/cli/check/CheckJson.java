@@ -38,11 +38,10 @@ final class CheckJson {
                                 "placementFingerprint",
                                 topology.placementFingerprint().toString()));
         balance("balance", report.balance());
-        json.array("findings", report.findings(), this::finding)
-                .number("count", report.count())
-                .array("hints", report.hints(), json::text);
+        json.array("findings", report.findings(), this::finding).number("count", report.count());
         keys(report.keys());
         load(report.load());
+        json.array("hints", report.hints(), json::text);
     }
 
     private void balance(String name, Balance balance) {
