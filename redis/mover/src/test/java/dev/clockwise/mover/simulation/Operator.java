@@ -36,7 +36,7 @@ final class Operator {
     Topology anyTarget() {
         Topology present = present();
         Topology target = present;
-        while (target.equals(present)) {
+        while (target.withEpoch(present.epoch()).equals(present)) {
             target = anyChange(world.chance(25) ? anyChange(present) : present);
         }
         return present.replicas() == 1 ? target.withReplicas(2 + world.below(2)) : target;
@@ -74,7 +74,7 @@ final class Operator {
         return Cast.HOSTS.stream()
                 .map(host -> host + ":1")
                 .filter(address -> topology.nodes().stream()
-                        .noneMatch(node -> node.address().equals(address)))
+                        .noneMatch(node -> address.equals(node.address())))
                 .toList();
     }
 
