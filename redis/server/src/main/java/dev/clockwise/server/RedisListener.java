@@ -5,6 +5,7 @@ import dev.clockwise.inspect.OldValues;
 import dev.clockwise.inspect.RouterPresence;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
+import dev.clockwise.router.hot.KeySamples;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisRouter;
@@ -12,6 +13,8 @@ import dev.clockwise.server.front.ClientAcceptor;
 import dev.clockwise.server.front.ClientFilter;
 import dev.clockwise.server.front.Refusals;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.server.hot.HotKeys;
 import dev.clockwise.topology.TopologySource;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -41,6 +44,8 @@ public final class RedisListener implements AutoCloseable {
     private final OldValueWatch oldValues;
     private final RouterPresence presence;
     private final RedisRouter router;
+    private final HotKeys hotKeys;
+    private final HotKeyOptions hotKeyOptions;
     private final String cluster;
     private final int mostClients;
     private final ClientAcceptor acceptor;
@@ -48,13 +53,16 @@ public final class RedisListener implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
 
-    private RedisListener(Threads threads, boolean ownsThreads, RedisRouter router, RedisListenerOptions options)
+    private RedisListener(
+            Threads threads, boolean ownsThreads, RedisRouter router, HotKeys hotKeys, RedisListenerOptions options)
             throws IOException {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
         oldValues = OldValueWatch.of(router.fleet());
         presence = new RouterPresence(router.fleet(), options.standInLife());
         this.router = router;
+        this.hotKeys = hotKeys;
+        hotKeyOptions = options.hotKeys();
         cluster = options.cluster();
         mostClients = options.front().limits().clients();
         acceptor =
@@ -110,10 +118,21 @@ public final class RedisListener implements AutoCloseable {
 
     private static RedisListener start(
             Threads threads, boolean owns, TopologySource source, RedisListenerOptions options) throws IOException {
-        RedisRouter router = new RedisRouter(source, threads.loops(), options.fleet(), options.standInLife());
+        HotKeys hotKeys = new HotKeys(System::nanoTime);
+        boolean detect = options.hotKeys().detect();
+        RedisRouter router = new RedisRouter(
+                source,
+                threads.loops(),
+                options.fleet(),
+                options.standInLife(),
+                detect ? hotKeys : KeySamples.NONE,
+                options.hotKeys().nearCache());
         try {
+            if (detect) {
+                hotKeys.follow(router);
+            }
             FleetLog.warnOfSlips("cluster " + options.cluster(), source.current());
-            return new RedisListener(threads, owns, router, options);
+            return new RedisListener(threads, owns, router, hotKeys, options);
         } catch (IOException | RuntimeException e) {
             router.close();
             throw e;
@@ -138,6 +157,16 @@ public final class RedisListener implements AutoCloseable {
     /** The router behind it. */
     public RedisRouter router() {
         return router;
+    }
+
+    /** Its busiest keys; none without detection. */
+    public HotKeys hotKeys() {
+        return hotKeys;
+    }
+
+    /** What it does about hot keys. */
+    public HotKeyOptions hotKeyOptions() {
+        return hotKeyOptions;
     }
 
     /** Its nodes. */

@@ -3,6 +3,7 @@ package dev.clockwise.server;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.server.front.FrontOptions;
+import dev.clockwise.server.hot.HotKeyOptions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -15,6 +16,7 @@ import java.time.Duration;
  * @param fleet how the nodes are reached
  * @param standInLife how long what is written at nodes that stand in for others lives there at most, if it reroutes
  * @param front who may come, and how much each client may ask
+ * @param hotKeys what it does about hot keys
  */
 public record RedisListenerOptions(
         String cluster,
@@ -22,15 +24,21 @@ public record RedisListenerOptions(
         int threads,
         FleetOptions fleet,
         Duration standInLife,
-        FrontOptions front) {
+        FrontOptions front,
+        HotKeyOptions hotKeys) {
 
     /** A listener of the cluster {@code redis}, for whoever comes. */
     public RedisListenerOptions(InetSocketAddress address, int threads, FleetOptions fleet) {
-        this("redis", address, threads, fleet, FailurePolicy.STAND_IN_LIFE, FrontOptions.OPEN);
+        this("redis", address, threads, fleet, FailurePolicy.STAND_IN_LIFE, FrontOptions.OPEN, HotKeyOptions.DEFAULT);
     }
 
     /** These with another life of what is written at stand-ins. */
     public RedisListenerOptions withStandInLife(Duration life) {
-        return new RedisListenerOptions(cluster, address, threads, fleet, life, front);
+        return new RedisListenerOptions(cluster, address, threads, fleet, life, front, hotKeys);
+    }
+
+    /** These with other options for hot keys. */
+    public RedisListenerOptions withHotKeys(HotKeyOptions options) {
+        return new RedisListenerOptions(cluster, address, threads, fleet, standInLife, front, options);
     }
 }

@@ -88,7 +88,8 @@ public final class Server implements AutoCloseable {
                         .withChecks(cluster.checks())
                         .withReplication(cluster.replication()),
                 cluster.rerouteTtl(),
-                front);
+                front,
+                cluster.hotKeys());
     }
 
     private static NodeOptions nodes(Cluster cluster) throws IOException {

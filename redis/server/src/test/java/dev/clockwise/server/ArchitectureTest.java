@@ -42,7 +42,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.nio.charset",
                         "java.nio.file..",
                         "java.security..",
-                        "java.time",
+                        "java.time..",
                         "java.util",
                         "java.util.concurrent..",
                         "java.util.function",

@@ -13,6 +13,7 @@ import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.FrontOptions;
 import dev.clockwise.server.front.Refusal;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import java.io.ByteArrayInputStream;
@@ -189,7 +190,8 @@ class TlsTest {
                                 FleetOptions.of(NodeOptions.of("test")),
                                 FailurePolicy.STAND_IN_LIFE,
                                 new FrontOptions(
-                                        ClientLimits.DEFAULT, List.of(), List.of(), tls, MultiKeyRule.SAME_TAG)))) {
+                                        ClientLimits.DEFAULT, List.of(), List.of(), tls, MultiKeyRule.SAME_TAG),
+                                HotKeyOptions.DEFAULT))) {
             int port = listener.address().getPort();
             Files.copy(FILES.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
             tls.refresh();

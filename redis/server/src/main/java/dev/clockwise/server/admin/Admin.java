@@ -102,6 +102,7 @@ public final class Admin implements AutoCloseable {
             });
         });
         pages.put("/explain", lane.of(new ExplainPage(served)));
+        pages.put("/hot", lane.of(new HotPage(served)));
         pages.put("/topology", lane.of(new TopologyPage(served)));
     }
 

@@ -13,13 +13,15 @@ import java.util.function.BiConsumer;
  * @param answers what each event loop said
  * @param states how each node stands
  * @param counts what became of calls to each node
+ * @param hotKeys its busiest keys
  */
 record ClusterScrape(
         ServedCluster cluster,
         RoutingTable table,
         List<LoopAnswer> answers,
         List<NodeFacts> states,
-        List<NodeCounts> counts) {
+        List<NodeCounts> counts,
+        HotKeyScrape hotKeys) {
 
     /** Asks all event loops of all clusters at once. */
     static List<ClusterScrape> of(List<ServedCluster> clusters) throws InterruptedException {
@@ -35,7 +37,8 @@ record ClusterScrape(
                     table,
                     answers.get(i),
                     NodeFacts.of(cluster, table, answers.get(i)),
-                    NodeCounts.of(fleet)));
+                    NodeCounts.of(fleet),
+                    HotKeyScrape.of(cluster)));
         }
         return all;
     }

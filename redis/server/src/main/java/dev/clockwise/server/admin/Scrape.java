@@ -34,6 +34,8 @@ final class Scrape {
         nodes();
         replicas();
         replication();
+        hotKeys();
+        nearCache();
         calls();
         connections();
         return new MetricSnapshots(families);
@@ -221,6 +223,68 @@ final class Scrape {
                 "clockwise_replication_refills",
                 "Refills that this router has completed.",
                 (of, out) -> out.put(of.meter().refills()));
+    }
+
+    private void hotKeys() {
+        gauge(
+                "clockwise_hot_keys",
+                "Keys that are hot now.",
+                (of, out) -> out.put(of.hotKeys().hot()));
+        gauge(
+                "clockwise_key_info",
+                "1 for the node and the remedy of one of the ten busiest keys; 0 where no key has the rank.",
+                (of, out) -> of.hotKeys().labels(out));
+        gauge(
+                "clockwise_key_reads_per_second",
+                "Reads of the key of this rank, from samples.",
+                (of, out) -> of.hotKeys().byRank(out, key -> key.load().reads()));
+        gauge(
+                "clockwise_key_writes_per_second",
+                "Writes of the key of this rank, from samples.",
+                (of, out) -> of.hotKeys().byRank(out, key -> key.load().writes()));
+        gauge(
+                "clockwise_key_part_of_node_ratio",
+                "The part of its node's load that the key of this rank has, from 0 to 1.",
+                (of, out) -> of.hotKeys().byRank(out, key -> key.load().partOfNode()));
+        gauge(
+                "clockwise_key_hot_seconds",
+                "How long the key of this rank has been hot; 0 if it is not.",
+                (of, out) -> of.hotKeys().byRank(out, HotKeyScrape::hotSeconds));
+        gauge(
+                "clockwise_key_cached",
+                "1 while the near cache answers the key of this rank, else 0.",
+                (of, out) -> of.hotKeys().byRank(out, key -> flag(key.cached())));
+        gauge(
+                "clockwise_node_commands_per_second",
+                "Commands for the keys of a node, from samples; with those that the near cache answers.",
+                (of, out) -> of.table()
+                        .topology()
+                        .nodes()
+                        .forEach(node ->
+                                out.put(of.hotKeys().nodeRates().getOrDefault(node.id(), 0.0), "node", node.id())));
+    }
+
+    private void nearCache() {
+        counter(
+                "clockwise_near_cache_hits",
+                "Reads that the near cache has answered.",
+                (of, out) -> out.put(of.hotKeys().meter().hits()));
+        counter(
+                "clockwise_near_cache_fills",
+                "Reads that the near cache has sent to nodes.",
+                (of, out) -> out.put(of.hotKeys().meter().fills()));
+        counter(
+                "clockwise_near_cache_invalidations",
+                "Changes of cached keys that nodes have reported.",
+                (of, out) -> out.put(of.hotKeys().meter().invalidations()));
+        counter(
+                "clockwise_near_cache_resets",
+                "Times that a tracking connection was lost, or silent for half a lease.",
+                (of, out) -> out.put(of.hotKeys().meter().resets()));
+        gauge(
+                "clockwise_near_cache_bytes",
+                "The memory of cached replies.",
+                (of, out) -> out.put(of.hotKeys().meter().bytes()));
     }
 
     private void calls() {

@@ -6,6 +6,8 @@ import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.front.Refusals;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.server.hot.HotKeys;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -17,6 +19,8 @@ import java.util.function.Supplier;
  * @param router its nodes
  * @param shares the shares of its nodes
  * @param unavailable the keys without a reachable in-sync copy
+ * @param hotKeys its busiest keys
+ * @param hotKeyOptions what it does about them
  * @param refusals how many clients were refused or closed
  * @param mostClients so many clients may be there at a time
  * @param oldValues what the last change of the placement brought back
@@ -28,6 +32,8 @@ record ServedCluster(
         RedisRouter router,
         Shares shares,
         UnavailableKeys unavailable,
+        HotKeys hotKeys,
+        HotKeyOptions hotKeyOptions,
         Refusals refusals,
         int mostClients,
         Supplier<OldValues> oldValues,
@@ -41,6 +47,8 @@ record ServedCluster(
                 listener.router(),
                 new Shares(),
                 new UnavailableKeys(),
+                listener.hotKeys(),
+                listener.hotKeyOptions(),
                 listener.refusals(),
                 listener.mostClients(),
                 listener::oldValues,

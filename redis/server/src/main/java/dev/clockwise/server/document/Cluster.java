@@ -7,6 +7,7 @@ import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
+import dev.clockwise.server.hot.HotKeyOptions;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param policy what becomes of commands for a node that is down
  * @param rerouteTtl how long values live that another node keeps for one that is down
  * @param replication what is promised while the topology is replicated
+ * @param hotKeys what is done about hot keys
  * @param checks how nodes are watched
  * @param timeouts how long nodes are waited for
  * @param together which keys one command may have that is not cut by its keys
@@ -39,6 +41,7 @@ public record Cluster(
         FailurePolicy policy,
         Duration rerouteTtl,
         ReplicationOptions replication,
+        HotKeyOptions hotKeys,
         Checks checks,
         Timeouts timeouts,
         MultiKeyRule together,

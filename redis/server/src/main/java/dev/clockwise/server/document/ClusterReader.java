@@ -4,11 +4,13 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
+import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
@@ -32,6 +34,8 @@ final class ClusterReader {
             "policy",
             "reroute",
             "replication",
+            "hotKeys",
+            "nearCache",
             "checks",
             "timeouts",
             "together",
@@ -65,6 +69,7 @@ final class ClusterReader {
                 cluster.section("reroute", List.of("ttl"))
                         .time("ttl", Duration.ofSeconds(30), Duration.ofSeconds(1), LONG),
                 replication(cluster, policy),
+                hotKeys(cluster),
                 checks(cluster.section("checks", List.of("period", "good", "bad"))),
                 timeouts(cluster.section("timeouts", List.of("connect", "reply"))),
                 together(cluster),
@@ -134,6 +139,31 @@ final class ClusterReader {
                 section.count("minInSync", standard.minInSync(), 1, Topology.MAX_REPLICAS),
                 section.choice("reads", standard.reads()),
                 (int) section.size("largestKey", standard.largestKey(), 1 << 10, 512L << 20));
+    }
+
+    private static HotKeyOptions hotKeys(Section cluster) {
+        Section section = cluster.section("hotKeys", List.of("detect", "names"));
+        boolean detect = !section.has("detect") || section.truth("detect");
+        if (cluster.has("nearCache") && !detect) {
+            throw cluster.error(
+                    "nearCache", "nearCache needs the detection of hot keys (was detect: false): remove one of them");
+        }
+        return new HotKeyOptions(
+                detect,
+                section.choice("names", HotKeyOptions.DEFAULT.names()),
+                cluster.has("nearCache") ? nearCache(cluster) : null);
+    }
+
+    private static NearCacheOptions nearCache(Section cluster) {
+        if (!(cluster.fields().find("nearCache") instanceof Mapping)) {
+            throw cluster.error(
+                    "nearCache", "nearCache of a cluster must be a mapping: write {} to turn it on, or leave it out");
+        }
+        Section section = cluster.section("nearCache", List.of("lease", "memory"));
+        NearCacheOptions standard = NearCacheOptions.DEFAULT;
+        return new NearCacheOptions(
+                section.time("lease", standard.lease(), NearCacheOptions.SHORTEST_LEASE, Duration.ofSeconds(10)),
+                section.size("memory", standard.bytes(), 64 << 10, 1L << 30));
     }
 
     private static Checks checks(Section checks) {

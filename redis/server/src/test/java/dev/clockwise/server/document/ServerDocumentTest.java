@@ -7,8 +7,10 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
+import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
+import dev.clockwise.server.hot.HotKeyOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -71,6 +73,9 @@ class ServerDocumentTest {
         assertThat(cluster.nodesCa()).isEqualTo(Path.of("/etc/clockwise/nodes-ca.crt"));
         assertThat(document.clusters().get(1).replication())
                 .isEqualTo(new ReplicationOptions(Acknowledge.PRIMARY, 2, Reads.QUORUM, 256 << 10));
+        assertThat(document.clusters().get(1).hotKeys())
+                .isEqualTo(new HotKeyOptions(
+                        true, HotKeyOptions.Names.SHOWN, new NearCacheOptions(Duration.ofMillis(50), 4 << 20)));
     }
 
     @Test
@@ -81,11 +86,18 @@ class ServerDocumentTest {
                         ServerReader.ADMIN_FIELDS.stream().map(name -> "admin." + name),
                         ClusterReader.FIELDS.stream()
                                 .filter(name -> !List.of(
-                                                "reroute", "replication", "checks", "timeouts", "limits", "nodes")
+                                                "reroute",
+                                                "replication",
+                                                "hotKeys",
+                                                "checks",
+                                                "timeouts",
+                                                "limits",
+                                                "nodes")
                                         .contains(name)),
                         ClusterReader.LIMITS_FIELDS.stream().map(name -> "limits." + name),
                         ClusterReader.REPLICATION_FIELDS.stream().map(name -> "replication." + name),
                         Stream.of("reroute.ttl", "checks.period", "checks.good", "checks.bad"),
+                        Stream.of("hotKeys.detect", "hotKeys.names", "nearCache.lease", "nearCache.memory"),
                         Stream.of("timeouts.connect", "timeouts.reply", "nodes.tls.ca"))
                 .flatMap(names -> names)
                 .forEach(name -> assertThat(page).contains("| `" + name + "` |"));
@@ -111,6 +123,7 @@ class ServerDocumentTest {
         assertThat(cluster.timeouts()).isEqualTo(new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(5)));
         assertThat(cluster.limits()).isEqualTo(ClientLimits.DEFAULT);
         assertThat(cluster.replication()).isEqualTo(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20));
+        assertThat(cluster.hotKeys()).isEqualTo(new HotKeyOptions(true, HotKeyOptions.Names.HIDDEN, null));
         assertThat(cluster.users()).isEmpty();
         assertThat(cluster.allow()).isEmpty();
         assertThat(cluster.tls()).isNull();
