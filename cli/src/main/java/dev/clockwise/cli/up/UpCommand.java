@@ -20,6 +20,7 @@ import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Option;
             "  clockwise up --open",
             "  clockwise up --traffic",
             "  clockwise up --replicas 2 --traffic",
+            "  clockwise up --traffic --celebrity --near-cache",
             "  clockwise up -t topology.yaml --port 6400",
             "  clockwise up --nodes 10.0.0.1:6379,10.0.0.2:6379",
             "  clockwise up -c server.yaml",
@@ -131,6 +133,22 @@ public final class UpCommand implements Callable<Integer> {
                     "Read and write 1,000 keys all the time, and print the misses. They are named clockwise-traffic:N, and expire after a day.")
     private boolean traffic;
 
+    @Option(
+            names = "--celebrity",
+            description = "Add one key to --traffic that is read up to 10,000 times a second. clockwise hot finds it.")
+    private boolean celebrity;
+
+    @Option(
+            names = "--near-cache",
+            description = "Answer reads of hot keys from the router's memory. An answer may be up to 100 ms old.")
+    private boolean nearCache;
+
+    @Option(
+            names = "--show-keys",
+            description =
+                    "Let the admin name the busiest keys, as it does in the demo. Otherwise it gives only their digests.")
+    private boolean showKeys;
+
     public UpCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -151,7 +169,14 @@ public final class UpCommand implements Callable<Integer> {
             throw new Fault("--log must be text or json (was \"" + log + "\"): give one of them");
         }
         ReplicasOption asked = replicas == null ? null : ReplicasOption.parse(replicas);
+        if (celebrity && !traffic) {
+            throw new Fault("--celebrity needs --traffic: add it; nothing was started");
+        }
         if (config != null) {
+            if (nearCache || showKeys) {
+                throw new Fault("--near-cache and --show-keys do not go with -c: give a cluster nearCache: {} or"
+                        + " hotKeys: { names: shown }; nothing was started");
+            }
             if (asked != null) {
                 throw new Fault("--replicas does not go with -c: leave it out, and run clockwise move --replicas "
                         + asked.count() + " for each cluster's topology; nothing was started");
@@ -187,12 +212,14 @@ public final class UpCommand implements Callable<Integer> {
                 Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
                 DemoTopology inside = inside();
                 TopologySource source = source(inside, asked);
-                RedisListener listener = RedisListener.start(source, options(at, loops));
+                RedisListener listener =
+                        RedisListener.start(source, options(at, loops).withHotKeys(hotKeys()));
                 Admin admin = admin(operators, listener, source)) {
             listener.startPresence();
             PageAddress.report(terminal, admin, open);
             report(listener, admin, source, inside);
-            try (Traffic client = traffic ? new Traffic(listener.address(), source::current, terminal) : null) {
+            try (Traffic client = traffic ? new Traffic(listener.address(), source::current, terminal) : null;
+                    Celebrity fans = celebrity ? new Celebrity(listener.address(), terminal) : null) {
                 signal.await();
             }
             listener.drain(PATIENCE);
@@ -221,6 +248,12 @@ public final class UpCommand implements Callable<Integer> {
                 threads,
                 FleetOptions.of(
                         NodeOptions.of("clockwise-" + ProcessHandle.current().pid())));
+    }
+
+    private HotKeyOptions hotKeys() {
+        HotKeyOptions options =
+                showKeys || !topology.namesNodes() ? HotKeyOptions.DEFAULT.withNamesShown() : HotKeyOptions.DEFAULT;
+        return nearCache ? options.withNearCache() : options;
     }
 
     /** The topology of the demo; null where the user names one. */
@@ -275,6 +308,9 @@ public final class UpCommand implements Callable<Integer> {
         terminal.line("  redis-benchmark -p " + at + " -t set,get -P 16 -q");
         if (inside != null) {
             terminal.line("  clockwise move --add node-" + (now.nodes().size() + 1));
+        }
+        if (celebrity) {
+            terminal.line("  clockwise hot");
         }
         if (replicas != null && source instanceof EmbeddingSource own) {
             own.pid(now.nodes().get(0)).ifPresent(pid -> terminal.line("  kill -9 " + pid));

@@ -1,0 +1,33 @@
+package dev.clockwise.cli.hot;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One of the busiest keys, in one router or in several. Rates are commands a second.
+ *
+ * @param name its bytes, or their start; null where names are hidden
+ * @param length that of the whole name; 0 where names are hidden
+ * @param hotSince null unless a router finds it hot
+ * @param cached whether a near cache answers it
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record BusyKey(
+        byte @Nullable [] name,
+        long length,
+        String digest,
+        String node,
+        double reads,
+        double writes,
+        double partOfNode,
+        @Nullable Instant hotSince,
+        String remedy,
+        boolean cached) {
+
+    static final String NEAR_CACHE = "near-cache";
+    static final String SUB_KEYS = "sub-keys";
+
+    double commands() {
+        return reads + writes;
+    }
+}

@@ -1,0 +1,38 @@
+package dev.clockwise.cli.hot;
+
+import dev.clockwise.topology.json.Json;
+import java.time.Instant;
+
+/** Writes a {@link HotReport} for programs, in the words of {@code /hot}. Stateless. */
+final class HotJson {
+
+    private HotJson() {}
+
+    static void write(HotReport report, Json json) {
+        json.object(() -> json.count("routers", (long) report.routers())
+                .array(
+                        "nodes",
+                        report.nodes(),
+                        node -> json.object(() -> json.text("id", node.id())
+                                .number("commandsPerSecond", node.commands())
+                                .number("sentPerSecond", node.sent())))
+                .array("keys", report.keys(), key -> json.object(() -> write(key, json))));
+    }
+
+    private static void write(BusyKey key, Json json) {
+        byte[] name = key.name();
+        if (name != null) {
+            json.key(name, 0, name.length).number("keyLength", key.length());
+        }
+        Instant since = key.hotSince();
+        json.text("digest", key.digest())
+                .text("node", key.node())
+                .number("commandsPerSecond", key.commands())
+                .number("readsPerSecond", key.reads())
+                .number("writesPerSecond", key.writes())
+                .number("partOfNode", key.partOfNode())
+                .text("hotSince", since == null ? null : since.toString())
+                .text("remedy", key.remedy())
+                .flag("cached", key.cached());
+    }
+}
