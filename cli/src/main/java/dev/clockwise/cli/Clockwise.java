@@ -8,6 +8,7 @@ import dev.clockwise.cli.compare.CompareCommand;
 import dev.clockwise.cli.dialects.DialectsCommand;
 import dev.clockwise.cli.diff.DiffCommand;
 import dev.clockwise.cli.explain.ExplainCommand;
+import dev.clockwise.cli.hot.HotCommand;
 import dev.clockwise.cli.imports.ImportCommand;
 import dev.clockwise.cli.move.MoveCommand;
 import dev.clockwise.cli.options.TopologyName;
@@ -104,6 +105,7 @@ public final class Clockwise implements Runnable {
                 new RecoverCommand(terminal),
                 new TopologyCommand(),
                 new AuditCommand(terminal),
+                new HotCommand(terminal),
                 new CompareCommand(terminal),
                 new CheckCommand(terminal),
                 new DiffCommand(terminal),

@@ -33,6 +33,7 @@ class HelpTest {
                 "move",
                 "recover",
                 "audit",
+                "hot",
                 "topology",
                 "up"
             })
@@ -78,6 +79,8 @@ class HelpTest {
                         "--within",
                         "recover",
                         "--replicas",
+                        "--near-cache",
+                        "--watch",
                         "--repair");
     }
 
@@ -132,6 +135,7 @@ class HelpTest {
                                 "move",
                                 "recover",
                                 "audit",
+                                "hot",
                                 "owner",
                                 "explain",
                                 "balance",
@@ -207,7 +211,7 @@ class HelpTest {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(17)
+                .hasSize(18)
                 .allMatch(line -> line.endsWith("."), "ends as a sentence does");
     }
 

@@ -12,6 +12,7 @@ import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
@@ -161,14 +162,20 @@ class OfferedNamesTest {
 
     private void addAdmin(Path file) throws IOException, InterruptedException {
         RedisListenerOptions options = new RedisListenerOptions(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                1,
-                FleetOptions.of(NodeOptions.of("names")));
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        1,
+                        FleetOptions.of(NodeOptions.of("names")))
+                .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown());
         try (TopologySource source = TopologySource.open(file);
                 RedisListener listener = RedisListener.start(source, options);
                 Admin admin = Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1"));
                 TestClient client = new TestClient(listener.address().getPort())) {
             client.ask("SET k v");
+            for (int i = 0; i < 500; i++) { // at least three samples, so that /hot lists the key
+                client.ask("GET k");
+            }
+            addFields("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
+            addJson("hot --admin " + admin.url());
             matches(" (/[a-z/]*)", get(admin, "/none"))
                     .filter(route -> !route.startsWith("/page/")) // private to the page
                     .forEach(route -> names.add("route " + route));

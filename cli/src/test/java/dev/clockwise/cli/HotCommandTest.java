@@ -1,0 +1,140 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** {@code clockwise hot} against {@code up} as a real process. */
+@Timeout(120)
+class HotCommandTest {
+
+    private static final String TOKEN = "a-token-of-this-test";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<Process> started = new ArrayList<>();
+
+    private Process start(String line) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + folder,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Clockwise.class.getName()));
+        command.addAll(List.of(line.split(" ", -1)));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("CLOCKWISE_ADMIN_TOKEN", TOKEN);
+        Process process = builder.start();
+        started.add(process);
+        return process;
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        for (Process process : started) {
+            process.toHandle().destroy();
+            process.waitFor();
+        }
+    }
+
+    /** The next line that contains this. */
+    private static String await(Process process, String part) throws IOException {
+        BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
+        List<String> others = new ArrayList<>();
+        for (String line = out.readLine(); line != null; line = out.readLine()) {
+            if (line.contains(part)) {
+                return line;
+            }
+            others.add(line);
+        }
+        throw new AssertionError("it ended: " + others);
+    }
+
+    private static String port(Process up, String line) throws IOException {
+        return await(up, line).replaceFirst(".*\\.1:(\\d+).*", "$1");
+    }
+
+    /** Whether less than half of what is asked of the busiest key's node reaches it. */
+    private static boolean isRelieved(JsonNode report) {
+        return report.at("/keys/0/cached").asBoolean(false)
+                && report.get("nodes")
+                        .valueStream()
+                        .anyMatch(node -> node.get("id").equals(report.at("/keys/0/node"))
+                                && node.get("sentPerSecond").asDouble()
+                                        < node.get("commandsPerSecond").asDouble() / 2);
+    }
+
+    @Test
+    @Tag("long")
+    void theDemoNamesItsCelebrityAndTheNearCacheRelievesItsNode() throws Exception {
+        Process up = start("up --traffic --celebrity --near-cache --port=0 --admin-port=0 --threads=1");
+        String hot = "hot --admin 127.0.0.1:" + port(up, "admin on");
+        CommandRun run;
+        do {
+            run = CommandRun.of((hot + " --json").split(" ", -1));
+            assertThat(run.err()).isEmpty();
+        } while (!isRelieved(run.json()));
+        assertThat(run.json().at("/keys/0/key").asString()).isEqualTo("clockwise-traffic:celebrity");
+        assertThat(CommandRun.expecting(1, hot).lines())
+                .contains("clockwise-traffic:celebrity: mostly read; the near cache answers it");
+        assertThat(await(up, "traffic on")).endsWith(" 0 misses, 0 old values, 0 errors");
+    }
+
+    @Test
+    @Tag("long")
+    void theTokenIsNeededAndNamesAreEscaped() throws Exception {
+        try (RedisServer node = RedisServer.start()) {
+            Files.writeString(
+                    folder.resolve("t.yaml"),
+                    "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + node.port() + "' }]\n");
+            Path document = Files.writeString(
+                    folder.resolve("server.yaml"),
+                    "clockwise: 1\nthreads: 1\nadmin: { address: 127.0.0.1:0, token: " + TOKEN + " }\nclusters:\n"
+                            + "  - { name: c, listen: 127.0.0.1:0, topology: t.yaml, hotKeys: { names: shown } }\n");
+            Process up = start("up -c " + document);
+            try (TestClient client = new TestClient(Integer.parseInt(port(up, "serving")))) {
+                String hot = "hot --admin 127.0.0.1:" + port(up, "admin on");
+                assertThat(CommandRun.expecting(2, hot).err())
+                        .contains("needs its token")
+                        .hasLineCount(1);
+                Process watch = start(hot + " --watch");
+                BufferedReader out = watch.inputReader(StandardCharsets.UTF_8);
+                String line = "";
+                while (!line.contains("sub-keys")) {
+                    assertThat(watch.isAlive() || out.ready()).as(line).isTrue();
+                    assertThat(client.ask("INCR a\u001b\u0085\u007fb")).startsWith(":");
+                    line = out.ready() ? out.readLine() : line;
+                }
+                assertThat(line).startsWith("a\\x1b\\x85\\x7fb: written often");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hot --admin ftp://127.0.0.1, --admin must be a URL",
+        "up --celebrity, --celebrity needs --traffic",
+        "up -c server.yaml --near-cache, do not go with -c"
+    })
+    void badInputGetsOneLine(String command, String message) {
+        assertThat(CommandRun.expecting(2, command).err()).contains(message).hasLineCount(1);
+    }
+}
