@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -78,8 +77,7 @@ record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
                 routers.stream().mapToDouble(router -> atNode(named, router)).sum();
         List<String> remedies = seen.stream().map(BusyKey::remedy).toList();
         Instant since = seen.stream()
-                .map(BusyKey::hotSince)
-                .filter(Objects::nonNull)
+                .flatMap(key -> Stream.ofNullable(key.hotSince()))
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         return new BusyKey(
