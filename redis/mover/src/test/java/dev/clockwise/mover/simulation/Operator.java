@@ -73,8 +73,7 @@ final class Operator {
     private static List<String> spare(Topology topology) {
         return Cast.HOSTS.stream()
                 .map(host -> host + ":1")
-                .filter(address -> topology.nodes().stream()
-                        .noneMatch(node -> address.equals(node.address())))
+                .filter(address -> topology.nodes().stream().noneMatch(node -> address.equals(node.address())))
                 .toList();
     }
 
