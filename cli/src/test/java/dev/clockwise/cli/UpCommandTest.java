@@ -372,7 +372,7 @@ class UpCommandTest {
         Path file = Files.writeString(
                 folder.resolve("t.yaml"), "clockwise: 1\nreplicas: 2\nnodes: [{ id: a, address: \"127.0.0.1:1\" }]\n");
         try (Up up = up("-t", file.toString(), "--admin-port", "off")) {
-            assertThat(Files.readString(up.log())).contains("replicas: 2", "keeps no copies");
+            assertThat(Files.readString(up.log())).contains("replicas: 2", "replication has not begun");
         }
     }
 
