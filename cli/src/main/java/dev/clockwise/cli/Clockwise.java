@@ -15,6 +15,7 @@ import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.owner.OwnerCommand;
 import dev.clockwise.cli.password.PasswordCommand;
 import dev.clockwise.cli.plan.PlanCommand;
+import dev.clockwise.cli.rebalance.RebalanceCommand;
 import dev.clockwise.cli.recover.RecoverCommand;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
@@ -106,6 +107,7 @@ public final class Clockwise implements Runnable {
                 new TopologyCommand(),
                 new AuditCommand(terminal),
                 new HotCommand(terminal),
+                new RebalanceCommand(terminal, verb -> run(terminal, verb)),
                 new CompareCommand(terminal),
                 new CheckCommand(terminal),
                 new DiffCommand(terminal),

@@ -20,6 +20,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.files",
                         "dev.clockwise.cli.keys",
                         "dev.clockwise.cli.options",
+                        "dev.clockwise.cli.load",
                         "dev.clockwise.cli.owner",
                         "dev.clockwise.cli.explain",
                         "dev.clockwise.cli.balance",
@@ -36,6 +37,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.up",
                         "dev.clockwise.cli.move",
                         "dev.clockwise.cli.recover",
+                        "dev.clockwise.cli.rebalance",
                         "dev.clockwise.cli.password",
                         "dev.clockwise.cli"),
                 List.of(
@@ -92,7 +94,8 @@ class ArchitectureTest extends ModuleArchitecture {
                 .should()
                 .notDependOnEachOther()
                 .ignoreDependency(
-                        alwaysTrue(), resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options"))
+                        alwaysTrue(),
+                        resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options", "..cli.load"))
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
                 .ignoreDependency(resideInAnyPackage("..cli.topology"), resideInAnyPackage("..plan"))
                 .ignoreDependency(resideInAnyPackage("..cli.move"), resideInAnyPackage("..plan", "..up"))

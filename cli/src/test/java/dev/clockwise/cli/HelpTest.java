@@ -34,6 +34,7 @@ class HelpTest {
                 "recover",
                 "audit",
                 "hot",
+                "rebalance",
                 "topology",
                 "up"
             })
@@ -136,6 +137,7 @@ class HelpTest {
                                 "recover",
                                 "audit",
                                 "hot",
+                                "rebalance",
                                 "owner",
                                 "explain",
                                 "balance",
@@ -211,7 +213,7 @@ class HelpTest {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(18)
+                .hasSize(19)
                 .allMatch(line -> line.endsWith("."), "ends as a sentence does");
     }
 

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -176,6 +177,12 @@ class OfferedNamesTest {
             }
             addFields("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
             addJson("hot --admin " + admin.url());
+            CompletableFuture<?> measured = CompletableFuture.runAsync(
+                    () -> addJson("rebalance --seconds 1 -t " + file + " --admin " + admin.url()));
+            while (!measured.isDone()) {
+                client.ask("GET k");
+            }
+            measured.join();
             matches(" (/[a-z/]*)", get(admin, "/none"))
                     .filter(route -> !route.startsWith("/page/")) // private to the page
                     .forEach(route -> names.add("route " + route));

@@ -2,9 +2,11 @@ package dev.clockwise.cli.check;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Placement;
+import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
+import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.Numbers;
@@ -16,6 +18,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +34,7 @@ import picocli.CommandLine.Option;
         description = {
             "Prints what is likely to hurt in production.",
             "Each finding has a figure, a limit and a remedy. docs/checklist.md lists them.",
-            "With --keys it separates skew of the ring from skew of the keys, with --load it proposes weights. Nothing is"
+            "With --keys it separates skew of the ring from skew of the keys, with --load or --admin it proposes weights. Nothing is"
                     + " changed."
         },
         footerHeading = "%nExamples:%n",
@@ -87,6 +90,9 @@ public final class CheckCommand implements Callable<Integer> {
     private List<String> accepted = List.of();
 
     @Mixin
+    private LoadOptions routers = new LoadOptions();
+
+    @Mixin
     private RawOption raw = new RawOption();
 
     @Option(names = "--json", description = "One JSON document.")
@@ -103,7 +109,8 @@ public final class CheckCommand implements Callable<Integer> {
         BigDecimal used = Numbers.decimal("--utilization", utilization, 0, 100, "70");
         NamedTopology named = topology.read(terminal);
         Map<String, BigDecimal> sizeOf = NodeValues.parse("--size", sizes, named.topology());
-        Map<String, BigDecimal> loadOf = NodeValues.parse("--load", load, named.topology());
+        Map<String, BigDecimal> loadOf =
+                routers.isGiven() ? measured(named.topology()) : NodeValues.parse("--load", load, named.topology());
         if (!load.isEmpty()) {
             NodeValues.requireAll("--load", loadOf, named.topology());
         }
@@ -119,6 +126,18 @@ public final class CheckCommand implements Callable<Integer> {
             new CheckText(report, terminal).print();
         }
         return report.count() == 0 ? Exit.FINE : Exit.FOUND;
+    }
+
+    /** A node without commands gets a small figure, because the check divides by it. */
+    private Map<String, BigDecimal> measured(Topology measuredAt) {
+        if (!load.isEmpty()) {
+            throw new Fault("--load and --admin both give the load: leave one out");
+        }
+        Map<String, BigDecimal> rates = new LinkedHashMap<>();
+        routers.measure(measuredAt, terminal)
+                .nodes()
+                .forEach((id, rate) -> rates.put(id, BigDecimal.valueOf(Math.max(1, Math.round(100 * rate)), 2)));
+        return rates;
     }
 
     private Set<FindingName> accepted() {

@@ -1,5 +1,8 @@
 package dev.clockwise.cli.hot;
 
+import dev.clockwise.cli.load.AdminOption;
+import dev.clockwise.cli.load.HotReport;
+import dev.clockwise.cli.load.RouterLoad;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;

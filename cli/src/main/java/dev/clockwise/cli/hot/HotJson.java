@@ -1,5 +1,7 @@
 package dev.clockwise.cli.hot;
 
+import dev.clockwise.cli.load.BusyKey;
+import dev.clockwise.cli.load.HotReport;
 import dev.clockwise.topology.json.Json;
 import java.time.Instant;
 

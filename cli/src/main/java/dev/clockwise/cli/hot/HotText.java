@@ -1,5 +1,7 @@
 package dev.clockwise.cli.hot;
 
+import dev.clockwise.cli.load.BusyKey;
+import dev.clockwise.cli.load.HotReport;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
@@ -28,7 +30,7 @@ final class HotText {
         if (!hot.isEmpty()) {
             terminal.line();
         }
-        hot.forEach(key -> terminal.line(Styled.bold(name(key)), ": " + remedy(key)));
+        hot.forEach(key -> terminal.line(Styled.bold(key.shown()), ": " + remedy(key)));
     }
 
     private static Table keys(HotReport report) {
@@ -36,7 +38,7 @@ final class HotText {
         for (BusyKey key : report.keys()) {
             Instant since = key.hotSince();
             table.row(
-                    name(key),
+                    key.shown(),
                     key.node(),
                     rate(key.reads()),
                     rate(key.writes()),
@@ -46,13 +48,6 @@ final class HotText {
         boolean hidden = report.keys().stream().anyMatch(key -> key.name() == null);
         return table.note(
                 hidden ? "# is a digest: hotKeys.names of the server document, or up --show-keys, shows names" : "");
-    }
-
-    private static String name(BusyKey key) {
-        byte[] name = key.name();
-        return name == null
-                ? "#" + key.digest()
-                : Wording.key(name, 0, name.length) + (key.length() > name.length ? "…" : "");
     }
 
     private static String remedy(BusyKey key) {

@@ -8,6 +8,8 @@ import dev.clockwise.cli.files.FileTarget;
 import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
+import dev.clockwise.cli.load.LoadForecast;
+import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyName;
@@ -65,6 +67,9 @@ public final class PlanCommand implements Callable<Integer> {
     /** A line for each file that was written. */
     private final List<String> written = new ArrayList<>();
 
+    /** Null unless routers were asked. */
+    private @Nullable LoadForecast forecast;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -110,6 +115,9 @@ public final class PlanCommand implements Callable<Integer> {
 
     @Mixin
     private AskOption ask = new AskOption();
+
+    @Mixin
+    private LoadOptions routers = new LoadOptions();
 
     @Mixin
     private RawOption raw = new RawOption();
@@ -171,6 +179,9 @@ public final class PlanCommand implements Callable<Integer> {
             KeyCounts counts =
                     keys == null ? null : KeyCounts.of(KeySource.of(keys, raw), files.of("--cold"), terminal, from, to);
             Movement movement = Phase.of(terminal, "working out the movement", () -> movement(from, to, counts));
+            if (routers.isGiven()) {
+                forecast = LoadForecast.of(routers.measure(before.topology(), terminal), movement);
+            }
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
             // A replica holds the keys that it may come to own.
@@ -208,11 +219,15 @@ public final class PlanCommand implements Callable<Integer> {
     private void print(PlanReport report) {
         try {
             if (json) {
-                PlanJson.print(report, terminal);
+                PlanJson.print(report, forecast, terminal);
                 terminal.out().flush();
                 written.forEach(terminal::report);
             } else {
                 new PlanText(report, terminal).print();
+                if (forecast != null) {
+                    terminal.line();
+                    forecast.print(terminal);
+                }
                 written.forEach(terminal::line);
                 terminal.out().flush();
             }

@@ -2,6 +2,7 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.CopyMovement;
 import dev.clockwise.Share;
+import dev.clockwise.cli.load.LoadForecast;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Terminal;
@@ -19,9 +20,14 @@ final class PlanJson {
         this.json = json;
     }
 
-    static void print(PlanReport report, Terminal terminal) {
+    static void print(PlanReport report, @Nullable LoadForecast load, Terminal terminal) {
         try (Json json = new Json(terminal.out())) {
-            json.object(new PlanJson(report, json)::body);
+            json.object(() -> {
+                new PlanJson(report, json).body();
+                if (load != null) {
+                    load.write(json);
+                }
+            });
         }
     }
 

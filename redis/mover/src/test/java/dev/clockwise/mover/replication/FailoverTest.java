@@ -14,6 +14,7 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,6 +61,9 @@ class FailoverTest {
                 assertThat(client.ask("INCR " + key)).isEqualTo(":" + ++writes + "\r\n");
             }
             assertThat(fleet.at("b", "GET " + key)).isEqualTo(bulk("" + writes));
+            assertThat(client.ask("WAIT 1 0"))
+                    .as("the node has the writes of its absence")
+                    .isEqualTo(":1\r\n");
             fleet.assertPlaced(KEYS, "new");
             assertThat(history(fleet)).anyMatch(line -> line.contains("by a full refill"));
         }
@@ -225,6 +229,11 @@ class FailoverTest {
             fleet.start("a", "--dir", disks.resolve("a").toString());
             fleet.start("b");
             fleet.start("c", "--dir", disks.resolve("c").toString());
+            // A survey gives the empty node an incarnation. That must not make it look like one with data.
+            fleet.withMover(Mover::surveyLoss);
+            fleet.snapshot("b", Files.createDirectory(disks.resolve("empty")));
+            fleet.kill("b");
+            fleet.start("b", "--dir", disks.resolve("empty").toString());
 
             Loss loss = fleet.withMover(Mover::surveyLoss);
             assertThat(loss.gone()).isZero();
@@ -232,6 +241,24 @@ class FailoverTest {
             assertThat(fleet.withMover(mover -> mover.recover(loss)).problem()).isNull();
             fleet.assertPlaced(KEYS, "v");
             assertThat(fleet.withMover(Mover::surveyLoss).isNothingToDo()).isTrue();
+        }
+    }
+
+    @Test
+    void aCopyThatAReplicaRefusesIsMadeLaterAndSparesItsBatch() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(
+                        folder, 2, 2, new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1024));
+                TestClient client = fleet.router.talk()) {
+            String hash = fleet.keyAt("h", "a");
+            String text = fleet.keyAt("t", "a");
+            fleet.at("b", "ACL SETUSER default -restore");
+            client.send(("HSET " + hash + " f v\r\nSET " + text + " v\r\n").getBytes(StandardCharsets.UTF_8));
+            assertThat(new String(client.read(), StandardCharsets.UTF_8)).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(new String(client.read(), StandardCharsets.UTF_8)).isEqualTo("+OK\r\n");
+            fleet.at("b", "ACL SETUSER default +restore");
+            await(() -> fleet.at("b", "HGET " + hash + " f").equals(bulk("v")));
+
+            assertThat(client.ask("SET " + text + " " + "x".repeat(1025))).startsWith("-KEYTOOLARGE");
         }
     }
 }

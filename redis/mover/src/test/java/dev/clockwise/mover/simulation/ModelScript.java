@@ -61,9 +61,12 @@ final class ModelScript {
 
     private String claim(String wanted) {
         String found = incarnation();
+        String previous = keys.fields(STATE).getOrDefault("version", "").equals("0")
+                ? keys.fields(STATE).getOrDefault("previous", "")
+                : found;
         if (!found.startsWith(wanted.substring(0, MARK))) {
             List.of(STATE, HINTS, GUARDS, FLOORS).forEach(keys::remove);
-            keys.setFields(STATE, Map.of("incarnation", wanted, "version", "0", "previous", found));
+            keys.setFields(STATE, Map.of("incarnation", wanted, "version", "0", "previous", previous));
         }
         return Resp.texts(List.of(incarnation(), keys.fields(STATE).getOrDefault("previous", "")));
     }

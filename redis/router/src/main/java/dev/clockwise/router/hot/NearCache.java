@@ -38,6 +38,7 @@ public final class NearCache implements TableWatcher {
     private static final int OVERHEAD = 160;
 
     private static final int BEATS_PER_LEASE = 5;
+    private static final int STEADY_LEASES = 5;
     private static final long BYPASS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     final long leaseNanos;
@@ -48,8 +49,10 @@ public final class NearCache implements TableWatcher {
     private final long mostBytes;
     private final Map<String, Tracker> trackers = new LinkedHashMap<>();
 
-    /** When each node whose tracker has failed may get another. */
-    private final Map<String, Long> retryAt = new HashMap<>();
+    /** When a node whose tracker has failed may get another, and how long it waits for that. */
+    private record Retry(long at, long waitNanos) {}
+
+    private final Map<String, Retry> retries = new HashMap<>();
 
     private volatile HotKeySet keys = HotKeySet.EMPTY;
     private RoutingTable table;
@@ -141,7 +144,7 @@ public final class NearCache implements TableWatcher {
     @Override
     public void changed(RoutingTable now) {
         table = now;
-        retryAt.clear();
+        retries.clear();
         List.copyOf(trackers.values()).forEach(this::close);
     }
 
@@ -168,7 +171,8 @@ public final class NearCache implements TableWatcher {
         long now = loop.nanoTime();
         for (HotKey key : loop.isClosed() ? List.<HotKey>of() : keys.all()) {
             Node node = Planner.server(table, policy, key.key, KeyPolicy.Use.READ);
-            if (node.isNone() || now - key.bypassedUntil < 0 || now - retryAt.getOrDefault(node.id(), now) < 0) {
+            Retry retry = retries.get(node.id());
+            if (node.isNone() || now - key.bypassedUntil < 0 || (retry != null && now - retry.at() < 0)) {
                 continue;
             }
             Tracker tracker = trackers.get(node.id());
@@ -183,21 +187,27 @@ public final class NearCache implements TableWatcher {
         return tracked;
     }
 
-    void ready(Tracker tracker) {
-        retryAt.remove(tracker.node.id());
+    void ready() {
         attach();
     }
 
     void lost(Tracker tracker, @Nullable String refusal) {
         meter.resets.increment();
-        boolean lasting = refusal != null && !refusal.startsWith("BUSY ");
-        if (lasting && !retryAt.containsKey(tracker.node.id())) {
+        long now = loop.nanoTime();
+        Retry last = retries.get(tracker.node.id());
+        // The wait doubles while trackers fail within a few leases.
+        long before = last == null || now - last.at() > STEADY_LEASES * leaseNanos ? 0 : last.waitNanos();
+        boolean refused = refusal != null && !refusal.startsWith("BUSY ");
+        long wait = refused ? BYPASS_NANOS : Math.min(BYPASS_NANOS, Math.max(leaseNanos, 2 * before));
+        if (wait == BYPASS_NANOS && before < BYPASS_NANOS) {
             LOG.warn(
-                    "the near cache cannot track keys at node {} ({}), so their reads go to the node: allow CLIENT TRACKING and TOUCH there",
+                    "the near cache cannot track keys at node {}, so their reads go to the node: {}",
                     tracker.node.quotedId(),
-                    Failure.shown(String.valueOf(refusal)));
+                    refused
+                            ? "allow CLIENT TRACKING and TOUCH there (" + Failure.shown(String.valueOf(refusal)) + ")"
+                            : "it does not answer within half a lease; raise the lease");
         }
-        retryAt.put(tracker.node.id(), loop.nanoTime() + (lasting ? BYPASS_NANOS : leaseNanos));
+        retries.put(tracker.node.id(), new Retry(now + wait, wait));
         close(tracker);
     }
 

@@ -80,7 +80,7 @@ final class Tracker implements PushListener {
                                         : null);
                     } else if (!closed) {
                         ready = true;
-                        cache.ready(this);
+                        cache.ready();
                     }
                 });
     }

@@ -131,11 +131,10 @@ final class CommandExecutor {
                 command.client.subscriptions.serve(hub, table, command.spec, command.request, command.pending);
             case LOCAL -> local.serve(command);
             case REFUSED -> {
-                Membership membership = table.membership();
-                if (membership == null) {
+                if (table.membership() == null) {
                     throw new RefusedException(command.spec.refusal());
                 }
-                replicated.serveWait(command, membership);
+                replicated.serveWait(command);
             }
         }
     }

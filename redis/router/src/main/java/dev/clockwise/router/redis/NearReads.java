@@ -45,6 +45,14 @@ final class NearReads {
         private boolean filled;
         private @Nullable Answer answer;
 
+        /** The client's commands up to this number have their replies. */
+        void answered(long number, FleetLoop loop) {
+            if (behind && uncached <= number) {
+                behind = false;
+                time = loop.nanoTime();
+            }
+        }
+
         private void bypassed(long number) {
             uncached = Math.max(uncached, number);
             behind = true;
@@ -126,11 +134,8 @@ final class NearReads {
         if (marks.uncached > answered) {
             throw new HeldException();
         }
+        marks.answered(answered, loop);
         long now = loop.nanoTime();
-        if (marks.behind) {
-            marks.behind = false;
-            marks.time = now;
-        }
         Query query = Query.of(command.spec, command.request);
         Answer kept = cache.find(key, query, marks.time, now);
         if (kept != null) {

@@ -1,36 +1,43 @@
 package dev.clockwise.router.redis;
 
-import java.util.concurrent.CompletableFuture;
+import dev.clockwise.router.fleet.Membership;
 import org.jspecify.annotations.Nullable;
 
-/** How many replicas have the writes of one client, for WAIT. Used in the client's event loop. */
+/** How many replicas have the writes of one client since its last WAIT. Used in the client's event loop. */
 final class Receipts {
 
     private static final int NO_WRITE = Integer.MAX_VALUE;
 
     private int open;
 
-    /** The fewest replicas of a write since the last WAIT. */
+    /** The fewest replicas of a write, and the version of the first. */
     private int fewest = NO_WRITE;
 
-    private boolean reported;
-    private @Nullable CompletableFuture<Integer> waiting;
+    private long version;
 
-    void opened() {
-        open++;
+    /** Whether a write was acknowledged, and then not confirmed by its replicas. */
+    private boolean lost;
+
+    private boolean reported;
+    private @Nullable Runnable waiting;
+
+    void opened(long under) {
         if (reported) {
             reported = false;
             fewest = NO_WRITE;
+            lost = false;
         }
+        version = open++ == 0 && fewest == NO_WRITE ? under : version;
     }
 
-    void closed(int replicas) {
-        fewest = Math.min(fewest, replicas);
-        if (--open == 0 && waiting != null) {
-            CompletableFuture<Integer> answer = waiting;
+    /** A write's copies have ended. {@code replicas} is negative if they have failed. */
+    void closed(int replicas, boolean failedUnseen) {
+        fewest = replicas < 0 ? fewest : Math.min(fewest, replicas);
+        lost |= failedUnseen;
+        Runnable then = waiting;
+        if (--open == 0 && then != null) {
             waiting = null;
-            reported = !answer.isDone();
-            answer.complete(fewest);
+            then.run();
         }
     }
 
@@ -38,13 +45,20 @@ final class Receipts {
         return open > 0;
     }
 
-    /** The replicas of all writes so far, once their copies have ended. {@code present} stands for a client that has not written. */
-    CompletableFuture<Integer> settled(int present) {
-        if (open > 0) {
-            waiting = new CompletableFuture<>();
-            return waiting;
-        }
+    /** Runs something when the open writes have ended. Null takes that back. */
+    void whenSettled(@Nullable Runnable then) {
+        waiting = then;
+    }
+
+    /** The answer, once no write is open. Each in-sync node has each confirmed write. */
+    int report(@Nullable Membership now) {
         reported = true;
-        return CompletableFuture.completedFuture(fewest == NO_WRITE ? present : fewest);
+        if (lost || now == null) {
+            return 0;
+        }
+        return fewest != NO_WRITE && now.version() == version
+                ? fewest
+                : Math.max(
+                        0, now.section().tolerated() - now.section().notInSync().size());
     }
 }

@@ -61,6 +61,10 @@ public final class RedisClient implements ClientSession.Handler {
 
     @Override
     public void progressed() {
+        // Postponed reads have used up numbers, so only an empty queue proves that all before are answered.
+        if (marks != null && session.inFlight() == 0) {
+            marks.answered(lastCommand, session.loop());
+        }
         commands.executor.resumeSoon(this);
     }
 

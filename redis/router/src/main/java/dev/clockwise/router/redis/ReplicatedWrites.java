@@ -8,7 +8,6 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.replication.LargeKeys;
 import dev.clockwise.router.replication.Replicator;
@@ -20,13 +19,16 @@ import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the replies of one event loop's commands wait for their replicas, and answers WAIT. Used in that loop. */
 final class ReplicatedWrites {
+
+    /** Copies end much sooner. */
+    private static final long MOST_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     final Replicator replicator;
 
@@ -48,7 +50,7 @@ final class ReplicatedWrites {
         List<byte[]> keys = planner.keysOf(spec, request);
         if (spec.mayGrow() && !keys.isEmpty()) {
             LargeKeys large = replicator.largeKeys();
-            for (int i = 1; request.frame().readableBytes() > Memory.STEP && i < request.arguments(); i++) {
+            for (int i = 1; request.frame().readableBytes() > large.limit() && i < request.arguments(); i++) {
                 large.requireValue(
                         keys.get(spec.treatment() == Treatment.SPLIT ? (i - 1) / spec.step() : 0), request.length(i));
             }
@@ -68,8 +70,8 @@ final class ReplicatedWrites {
     void behind(Command command, RoutingTable table, IntFunction<Node> nodes, List<byte[]> keys) {
         Membership under = table.membership();
         if (under != null && !keys.isEmpty()) {
-            Write write =
-                    new Write(command.client, command.pending, keys.size(), command.spec.kind() == CommandKind.READ);
+            Write write = new Write(
+                    command.client, command.pending, under, keys.size(), command.spec.kind() == CommandKind.READ);
             for (int i = 0; i < keys.size(); i++) {
                 replicator.copyBehind(command.client.to(nodes.apply(i)), under, keys.get(i), write);
             }
@@ -92,29 +94,44 @@ final class ReplicatedWrites {
         }
         Replicator.Run run = replicator.enter(connection, under);
         return () -> {
-            Write write = new Write(client, pending, keys.size(), false);
+            Write write = new Write(client, pending, under, keys.size(), false);
             keys.forEach(key -> replicator.copyAfter(run, key, write));
         };
     }
 
     /** WAIT: the number of in-sync replicas that have all of the client's writes. It does not wait for replicas that are out of sync. */
-    void serveWait(Command command, Membership under) {
+    void serveWait(Command command) {
         long timeout = number(command.request, 2);
         long wanted = number(command.request, 1);
         if (timeout < 0) {
             throw new RefusedException("ERR timeout is negative");
         }
         Receipts receipts = command.client.receipts;
-        int present = Math.max(
-                0, under.section().tolerated() - under.section().notInSync().size());
-        command.session.awaitReplies();
-        CompletableFuture<Integer> answer = wanted <= 0 && receipts.hasOpenWrites()
-                ? CompletableFuture.completedFuture(0)
-                : receipts.settled(present);
-        if (timeout > 0 && !answer.isDone()) {
-            command.session.loop().after(TimeUnit.MILLISECONDS.toNanos(timeout), () -> answer.complete(0));
+        FleetLoop loop = command.session.loop();
+        if (!receipts.hasOpenWrites() || wanted <= 0) {
+            answer(
+                    command,
+                    receipts.hasOpenWrites() ? 0 : receipts.report(loop.table().membership()));
+            return;
         }
-        CompletableFuture<?> unused = answer.thenAccept(replicas -> command.answer(out -> out.integer(replicas)));
+        command.session.awaitReplies();
+        Future<?> timer = loop.loop()
+                .schedule(
+                        () -> {
+                            receipts.whenSettled(null);
+                            answer(command, 0);
+                        },
+                        timeout == 0 ? MOST_WAIT_MILLIS : Math.min(timeout, MOST_WAIT_MILLIS),
+                        TimeUnit.MILLISECONDS);
+        receipts.whenSettled(() -> {
+            timer.cancel(false);
+            loop.loop()
+                    .execute(() -> answer(command, receipts.report(loop.table().membership())));
+        });
+    }
+
+    private static void answer(Command command, int replicas) {
+        command.answer(out -> out.integer(replicas));
     }
 
     private static long number(Request request, int argument) {
@@ -135,14 +152,14 @@ final class ReplicatedWrites {
         private int replicas = Integer.MAX_VALUE;
         private @Nullable String error;
 
-        Write(RedisClient client, PendingReply pending, int keys, boolean read) {
+        Write(RedisClient client, PendingReply pending, Membership under, int keys, boolean read) {
             this.receipts = client.receipts;
             this.read = read;
             this.open = keys;
             // A router that falls behind makes the clients wait, whatever they were promised.
             this.gate = read || waitsForReplicas || !replicator.hasSpareRoom() ? pending.gate() : null;
             if (!read) {
-                receipts.opened();
+                receipts.opened(under.version());
             }
         }
 
@@ -153,7 +170,7 @@ final class ReplicatedWrites {
                 return;
             }
             if (!read) {
-                receipts.closed(replicas);
+                receipts.closed(error == null ? replicas : -1, error != null && gate == null);
             }
             if (gate != null) {
                 gate.open(error);

@@ -34,6 +34,12 @@ final class Copy {
     /** A server has seen this version, so no take under a lower one can succeed. */
     long needs;
 
+    /** So often a server has refused it. Then it is taken alone, because another key of its batch may be the cause. */
+    int refusals;
+
+    /** It is not tried before this time, in nanoseconds. It counts only after a refusal. */
+    long notBefore;
+
     /** Why the last attempt failed. */
     String problem = "its replicas did not answer";
 

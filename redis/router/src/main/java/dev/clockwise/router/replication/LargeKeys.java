@@ -58,6 +58,11 @@ public final class LargeKeys {
         }
     }
 
+    /** The most bytes that a key may have. */
+    public int limit() {
+        return limit;
+    }
+
     /** Refuses a command that would store a value of this size. */
     public void requireValue(byte[] key, int bytes) {
         if (bytes > limit) {

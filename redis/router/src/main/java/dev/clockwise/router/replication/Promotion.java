@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * K12 and K13: refills the joining nodes, and publishes them as in sync. The router that has let them join does that. Another
@@ -23,6 +23,8 @@ final class Promotion {
 
     private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int MOST_DOUBLINGS = 6;
 
     /** After so long any router ends a promotion. */
     private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -42,6 +44,12 @@ final class Promotion {
 
     /** When the version or the reports last changed, in nanoseconds. */
     private long progressAt;
+
+    /** The proposal that follows a complete refill. Only that is repeated while the store is unreachable. */
+    private @Nullable Runnable refilled;
+
+    /** The refills that have failed under this version. */
+    private int failures;
 
     private boolean responsible;
     private boolean running;
@@ -64,6 +72,8 @@ final class Promotion {
         if (under.version() != version) {
             stop();
             version = under.version();
+            refilled = null;
+            failures = 0;
             progressAt = now;
             responsible &= !joining.isEmpty();
         }
@@ -75,10 +85,12 @@ final class Promotion {
         NodeScript.Report report = meter.reports.get(joining.get(0).id());
         if (joining.stream().allMatch(member -> member.state() == Member.State.PROMOTING)) {
             promote(under, joining, now);
+        } else if (refilled != null) {
+            refilled.run();
         } else if (report != null && report.reports() != reports) {
             reports = report.reports();
             progressAt = now;
-        } else if (!running && (responsible || now - progressAt >= TAKEOVER_NANOS)) {
+        } else if (!running && reachesAll(under) && (responsible || now - progressAt >= TAKEOVER_NANOS)) {
             responsible = true;
             refill(under, joining);
         }
@@ -96,27 +108,36 @@ final class Promotion {
         running = true;
         Refill refill = new Refill(under, holder -> connect(under, holder), Refill.Pace.FULL);
         CompletableFuture<?> unused = refill.run().whenComplete((done, problem) -> {
-            if (!proposals.isOpen(under)) {
-                retryLater(under);
+            if (version != under.version()) {
                 return;
             }
             if (problem == null) {
-                proposals.propose(
-                        under,
-                        with(under, joining, member -> member.withState(Member.State.PROMOTING)),
-                        names(joining) + " got " + Wording.plural(refill.keys(), "key")
-                                + (refill.wasHinted() ? " by hinted handoff" : " by a full refill"),
-                        meter.refills::increment);
-            } else {
-                proposals.report("the refill of " + names(joining) + " begins again: "
+                String what = names(joining) + " got " + Wording.plural(refill.keys(), "key")
+                        + (refill.wasHinted() ? " by hinted handoff" : " by a full refill");
+                Replication promoting = under.section()
+                        .withNotInSync(
+                                member -> member.isJoining() ? member.withState(Member.State.PROMOTING) : member);
+                Runnable proposal = () -> proposals.propose(under, promoting, what, meter.refills::increment);
+                refilled = proposal;
+                stop();
+                proposal.run();
+                return;
+            }
+            if (proposals.isOpen(under) && StepException.of(problem).kind() != StepException.Kind.NEWER) {
+                proposals.report("the refill of " + names(joining) + " will begin again: "
                         + StepException.of(problem).text());
             }
-            retryLater(under);
+            retryLater(under, RETRY_NANOS << Math.min(failures++, MOST_DOUBLINGS));
         });
     }
 
-    private void retryLater(Membership under) {
-        loop.after(RETRY_NANOS, () -> {
+    /** A refill needs all servers that take writes. The failover reports one that is down. */
+    private static boolean reachesAll(Membership under) {
+        return under.holders().stream().allMatch(holder -> !holder.takesWrites() || under.reaches(holder));
+    }
+
+    private void retryLater(Membership under, long nanos) {
+        loop.after(nanos, () -> {
             if (version == under.version()) {
                 stop();
             }
@@ -161,21 +182,16 @@ final class Promotion {
     private void publishInSync(Membership under, List<Member> joining) {
         proposals.propose(
                 under,
-                with(under, joining, member -> Member.inSync(member.id(), member.incarnation(), under.version() + 1)),
-                names(joining) + " is in sync",
+                under.section()
+                        .withNotInSync(member -> member.isJoining()
+                                ? Member.inSync(member.id(), member.incarnation(), under.version() + 1)
+                                : member),
+                names(joining) + (joining.size() == 1 ? " is in sync" : " are in sync"),
                 () -> {});
     }
 
-    private static Replication with(Membership under, List<Member> members, UnaryOperator<Member> change) {
-        Replication section = under.section();
-        for (Member member : members) {
-            section = section.with(change.apply(member));
-        }
-        return section;
-    }
-
     private static String names(List<Member> members) {
-        return "node "
+        return (members.size() == 1 ? "node " : "nodes ")
                 + Wording.list(
                         members.stream()
                                 .map(member -> Wording.quoted(member.id()))

@@ -62,8 +62,13 @@ final class Rejoin {
             Absence absence = absence(holder);
             if (absence != null && absence.out && mayJoin && !absence.probing && proposals.isOpen(under)) {
                 absence.probing = true;
-                CompletableFuture<?> unused = probe(under, holder, absence)
-                        .whenComplete((done, problem) -> loop.after(PROBE_NANOS, () -> absence.probing = false));
+                CompletableFuture<?> unused = probe(under, holder, absence).whenComplete((done, problem) -> {
+                    loop.after(PROBE_NANOS, () -> absence.probing = false);
+                    if (problem != null && StepException.of(problem).kind() == StepException.Kind.REFUSED) {
+                        proposals.report(holder + " stays out of sync, because a server refuses a command ("
+                                + StepException.of(problem).text() + "): check the ACL and the state of the nodes");
+                    }
+                });
             }
         }
     }
@@ -129,7 +134,9 @@ final class Rejoin {
                 .filter(other -> other.takesWrites() && under.reaches(other))
                 .findFirst()
                 .orElse(holder);
-        if (!proposals.isOpen(under)) {
+        // The refill needs every node that is in sync.
+        if (!proposals.isOpen(under)
+                || under.holders().stream().anyMatch(other -> other.isInSync() && !under.reaches(other))) {
             return CompletableFuture.completedFuture(null);
         }
         Link there = Link.over(loop.to(peer.node())::send);

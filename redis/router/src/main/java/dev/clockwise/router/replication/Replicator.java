@@ -14,6 +14,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
 public final class Replicator implements TableWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+
+    /** A server that refuses for a lasting reason is failed over within the time of these attempts. */
+    private static final int MOST_REFUSALS = 6;
 
     private static final long MOST_BYTES = 32 << 20;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -235,14 +239,28 @@ public final class Replicator implements TableWatcher {
                 copy.problem = problem.text();
                 copy.needs = Math.max(copy.needs, problem.version());
                 if (problem.kind() == StepException.Kind.REFUSED) {
-                    giveUp(copy, problem.text());
-                    end(copy, 0);
+                    refused(copy);
                 } else {
                     stalled.add(copy);
                 }
             }
             boolean atOnce = problem.kind() == StepException.Kind.AGAIN || problem.kind() == StepException.Kind.NEWER;
             retryIn(atOnce ? 0 : RETRY_NANOS);
+        }
+    }
+
+    private void refused(Copy copy) {
+        copy.notBefore = loop.nanoTime() + copy.refusals * REPAIR_NANOS;
+        if (copy.refusals++ > 0) {
+            giveUp(copy, copy.problem);
+        }
+        if (copy.refusals < MOST_REFUSALS) {
+            stalled.add(copy);
+        } else {
+            drop(
+                    copy,
+                    "key " + Wording.key(copy.key, 0, copy.key.length) + " cannot be copied to its replicas ("
+                            + copy.problem + ")");
         }
     }
 
@@ -333,12 +351,22 @@ public final class Replicator implements TableWatcher {
         }
         copy.under = under;
         if (copy.waiter == null && !hasSpareRoom()) {
-            drop(copy);
-        } else if (primary == null || unreachable != null || copy.needs > under.version()) {
+            drop(copy, "too many unconfirmed keys wait for their replicas, and the router forgets some");
+        } else if (primary == null
+                || unreachable != null
+                || copy.needs > under.version()
+                || (copy.refusals > 0 && now - copy.notBefore < 0)) {
             stalled.add(copy);
         } else {
             copy.primary = primary;
-            add(batch(loop.to(primary.node(), copy.protocol), under), copy);
+            NodeConnection connection = loop.to(primary.node(), copy.protocol);
+            if (copy.refusals == 0) {
+                add(batch(connection, under), copy);
+            } else {
+                Batch alone = new Batch(enter(connection, under), connection, new LinkedHashMap<>());
+                add(alone, copy);
+                take(alone);
+            }
         }
     }
 
@@ -352,10 +380,9 @@ public final class Replicator implements TableWatcher {
         end(copy, 0);
     }
 
-    private void drop(Copy copy) {
+    private void drop(Copy copy, String why) {
         if (!dropping) {
-            LOG.warn(
-                    "too many unconfirmed keys wait for their replicas, and the router forgets some: when all nodes are in sync, run clockwise audit --repair");
+            LOG.warn("{}: when that is mended and all nodes are in sync, run clockwise audit --repair", why);
         }
         end(copy, 0);
         dropping = true;

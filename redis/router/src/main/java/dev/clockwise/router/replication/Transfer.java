@@ -4,6 +4,7 @@ import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,6 +30,7 @@ final class Transfer {
         private @Nullable Throwable problem;
         private int replicas;
         private int bytes;
+        private boolean ended;
 
         Item(byte[] key) {
             this.key = key;
@@ -42,13 +44,20 @@ final class Transfer {
 
         private void answered(@Nullable Throwable failure) {
             problem = problem == null ? failure : problem;
-            if (--open > 0) {
+            if (--open == 0) {
+                end(problem);
+            }
+        }
+
+        private void end(@Nullable Throwable failure) {
+            if (ended) {
                 return;
             }
-            if (problem == null) {
+            ended = true;
+            if (failure == null) {
                 copied(replicas, bytes);
             } else {
-                failed(problem);
+                failed(failure);
             }
         }
     }
@@ -95,15 +104,27 @@ final class Transfer {
         arguments.add(NodeScript.number(hinted));
         items.forEach(item -> arguments.add(item.key));
         CompletableFuture<?> unused = NodeScript.call(from, "take", under, source, arguments)
-                .thenApply(reply -> ((Value.Values) reply).values())
-                .whenComplete((taken, problem) -> {
-                    if (problem == null) {
-                        put(items, ((Value.Number) taken.get(0)).number(), ((Value.Values) taken.get(1)).values());
-                    } else {
-                        RuntimeException named = StepException.at(source, problem);
-                        items.forEach(item -> item.failed(named));
+                .thenAccept(reply -> {
+                    List<Value> taken = ((Value.Values) reply).values();
+                    put(items, ((Value.Number) taken.get(0)).number(), ((Value.Values) taken.get(1)).values());
+                })
+                .whenComplete((done, problem) -> {
+                    if (problem != null) {
+                        RuntimeException named = named(problem, items.get(0).key);
+                        items.forEach(item -> item.end(named));
                     }
                 });
+    }
+
+    /** Only the first key of a take can be too large for its reply. */
+    private RuntimeException named(Throwable problem, byte[] first) {
+        StepException failed = StepException.of(problem);
+        return failed.text().startsWith("TOOLARGE ")
+                ? new StepException(
+                        failed.kind(),
+                        "key " + Wording.key(first, 0, first.length) + " at " + source
+                                + " is too large to be copied: shrink it there, or raise -Xmx")
+                : StepException.at(source, problem);
     }
 
     private void put(List<Item> items, long number, List<Value> values) {
@@ -126,7 +147,7 @@ final class Transfer {
             if (i < values.size()) {
                 items.get(i).answered(null);
             } else {
-                items.get(i).failed(new StepException(StepException.Kind.AGAIN, "the take was full"));
+                items.get(i).end(new StepException(StepException.Kind.AGAIN, "the take was full"));
             }
         }
     }

@@ -10,8 +10,10 @@ redis.call('PERSIST', state)
 -- An incarnation begins with a mark of the server's run. One of this run is kept.
 if step == 'claim' then
   if not found[1] or found[1]:sub(1, 8) ~= ARGV[2]:sub(1, 8) then
+    -- One that no version has used says nothing about the data.
+    local previous = found[2] == '0' and redis.call('HGET', state, 'previous') or found[1] or ''
     redis.call('UNLINK', state, hints, guards, floors)
-    redis.call('HSET', state, 'incarnation', ARGV[2], 'version', '0', 'previous', found[1] or '')
+    redis.call('HSET', state, 'incarnation', ARGV[2], 'version', '0', 'previous', previous)
   end
   return redis.call('HMGET', state, 'incarnation', 'previous')
 end
@@ -35,18 +37,16 @@ if step == 'take' then
     local full = redis.call('SCARD', hints) >= 1000000
     redis.call('HINCRBY', state, 'hints', full and 1 or redis.call('SADD', hints, unpack(ARGV, 6, 5 + hinted)))
   end
-  local call, values, bytes = redis.call, redis.call('MGET', unpack(ARGV, 6)), 0
-  for i = 1, #values do
-    local key, value = ARGV[i + 5], values[i]
-    local left = call('PTTL', key)
-    if not value then
-      value = left ~= -2 and call('DUMP', key) or ''
-      values[i] = {'dump', left, value}
-    elseif left ~= -1 then
-      values[i] = {'string', left, value}
-    end
+  -- The reply has 1 MiB at most, or one key. Strings are read 16 at a time, so that few are read in vain.
+  local call, values, bytes, strings = redis.call, {}, 0, nil
+  for i = 1, #ARGV - 5 do
+    local key, at = ARGV[i + 5], (i - 1) % 16 + 1
+    if at == 1 then strings = call('MGET', unpack(ARGV, i + 5, math.min(i + 20, #ARGV))) end
+    local text, left = strings[at], call('PTTL', key)
+    local value = text or left ~= -2 and call('DUMP', key) or ''
     bytes = bytes + #value
-    if bytes > 1048576 then values[i + 1] = nil break end
+    if bytes > 1048576 and i > 1 then break end
+    values[i] = text and left == -1 and text or {text and 'string' or 'dump', left, value}
   end
   return {redis.call('HINCRBY', state, 'number', 1), values}
 end

@@ -278,4 +278,19 @@ class NearCacheTest {
         assertThat(cache.meter().bytes()).isLessThan(1000);
         assertThat(cache.isCaching("h".getBytes(UTF_8))).isTrue();
     }
+
+    @Test
+    void aWriteBeforeTheLastBeatCostsNoFill() throws IOException {
+        cached(client, "GET k");
+        until(() -> {
+            client.ask("SET other v");
+            long touches = calls("touch");
+            until(() -> calls("touch") > touches + 2);
+            long fills = cache.meter().fills();
+            long hits = cache.meter().hits();
+            client.ask("GET k");
+            return cache.meter().fills() == fills && cache.meter().hits() == hits + 1;
+        });
+        assertThat(client.ask("GET k")).isEqualTo(bulk("old"));
+    }
 }

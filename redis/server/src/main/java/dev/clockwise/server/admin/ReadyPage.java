@@ -3,7 +3,6 @@ package dev.clockwise.server.admin;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,15 +54,7 @@ final class ReadyPage implements Page {
             if (membership != null && membership.isBehind()) {
                 return "the nodes have seen a newer topology, and this router cannot read it: check its access to the store";
             }
-            if (cluster.unavailable().share(table, states) == 0) {
-                return "";
-            }
-            List<String> lost = states.stream()
-                    .filter(NodeFacts::isLostCopy)
-                    .map(state -> state.node().quotedId())
-                    .toList();
-            return "some keys have no reachable in-sync copy, because " + Wording.list(lost, 5)
-                    + " are down or not in sync: bring a node back; if its data is lost, run clockwise recover";
+            return "";
         }
     }
 

@@ -45,8 +45,8 @@ public final class HotKeys implements KeySamples {
 
     private static final int MOST_HOT = NearCache.MOST_KEYS;
 
-    /** When a key became hot, and when it was last seen warm, in nanoseconds. */
-    private record Heat(long since, long warmAt) {}
+    /** When a key became hot, and when it was last seen warm, in nanoseconds; and its rate then. */
+    private record Heat(long since, long warmAt, double rate) {}
 
     /** The commands of one key since some time. */
     private static final class Count {
@@ -131,9 +131,11 @@ public final class HotKeys implements KeySamples {
                 double rate = rate(count.all(), recent.get(0).start, now);
                 double heat = Math.max(rate / HOT_RATE, Math.min(rate / LEAST_RATE, count.all() / total / HOT_PART));
                 Heat before = hot.get(key);
-                boolean isNew = heat >= 1 && count.all() >= LEAST_SAMPLES * Sampler.GAP && hot.size() < MOST_HOT;
-                if (before == null ? isNew && isRecent(key, now) : heat >= 0.5 && span == 2 * SECOND) {
-                    hot.put(key, new Heat(before == null ? now : before.since(), now));
+                boolean isNew = heat >= 1 && count.all() >= LEAST_SAMPLES * Sampler.GAP;
+                if (before == null
+                        ? isNew && isRecent(key, now) && makeRoom(rate)
+                        : heat >= 0.5 && span == 2 * SECOND) {
+                    hot.put(key, new Heat(before == null ? now : before.since(), now, rate));
                 }
             });
         }
@@ -147,6 +149,18 @@ public final class HotKeys implements KeySamples {
                                         && load.writes() <= load.cacheable() / 4))
                         .map(KeyLoad::key)
                         .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** The coolest key gives way to one that has twice its rate. */
+    private boolean makeRoom(double rate) {
+        if (hot.size() == MOST_HOT) {
+            hot.entrySet().stream()
+                    .min(Comparator.comparingDouble(each -> each.getValue().rate()))
+                    .filter(coolest -> 2 * coolest.getValue().rate() <= rate)
+                    .map(Map.Entry::getKey)
+                    .ifPresent(hot::remove);
+        }
+        return hot.size() < MOST_HOT;
     }
 
     private boolean isRecent(SampledKey key, long now) {

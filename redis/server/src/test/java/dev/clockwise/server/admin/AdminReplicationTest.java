@@ -113,9 +113,10 @@ class AdminReplicationTest {
                 .contains("clockwise recover");
 
         server("b1").close();
-        await().atMost(PATIENCE).until(() -> fleet.get("/readyz").statusCode() == 503);
-        assertThat(fleet.json("/ready").get("reason").asString())
-                .startsWith("some keys have no reachable in-sync copy, because \"a1\", \"a2\", \"b1\" are down");
+        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 1);
+        assertThat(fleet.get("/readyz").statusCode())
+                .as("no other router could serve more")
+                .isEqualTo(200);
         assertThat(fleet.json("/topology").at("/replication/unavailableShare").asDouble())
                 .isBetween(0.4, 0.6);
         for (String route : List.of("/topology", "/ready", "/explain?key=k", "/metrics")) {

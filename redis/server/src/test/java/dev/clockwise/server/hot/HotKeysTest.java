@@ -111,4 +111,13 @@ class HotKeysTest {
         assertThat(hot.busiest(2)).extracting(load -> load.key().start().length).containsOnly(4, SampledKey.MOST_BYTES);
         assertThat(cached).isEmpty();
     }
+
+    @Test
+    void aMuchHotterKeyTakesThePlaceOfAnother() {
+        Supplier<String> many = () -> "warm" + random.nextInt(100);
+        read(200_000, 12, many);
+        assertThat(cached).hasSize(64);
+        read(400_000, 8, () -> random.nextBoolean() ? "star" : many.get());
+        assertThat(cached).hasSize(64).contains(new SampledKey("star".getBytes(UTF_8)));
+    }
 }

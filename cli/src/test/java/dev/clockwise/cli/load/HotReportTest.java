@@ -1,4 +1,4 @@
-package dev.clockwise.cli.hot;
+package dev.clockwise.cli.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.clockwise.cli.hot;
+package dev.clockwise.cli.load;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param routers how many were asked
  * @param keys the ten busiest and all that are hot, the busiest first
  */
-record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
+public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
 
     private static final int BUSIEST = 10;
 
@@ -25,10 +25,10 @@ record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
      * @param commands what clients ask of its keys, from samples
      * @param sent what went to it between two answers, counted
      */
-    record NodeLoad(String id, double commands, double sent) {}
+    public record NodeLoad(String id, double commands, double sent) {}
 
     /** Both lists have an answer of each router, in the same order. */
-    static HotReport of(List<RouterLoad> before, List<RouterLoad> now) {
+    public static HotReport of(List<RouterLoad> before, List<RouterLoad> now) {
         Map<String, NodeLoad> nodes = new LinkedHashMap<>();
         for (int i = 0; i < now.size(); i++) {
             RouterLoad first = before.get(i);
@@ -105,7 +105,7 @@ record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
                 .orElse(router.rates().getOrDefault(key.node(), 0.0));
     }
 
-    List<BusyKey> hot() {
+    public List<BusyKey> hot() {
         return keys.stream().filter(key -> key.hotSince() != null).toList();
     }
 }

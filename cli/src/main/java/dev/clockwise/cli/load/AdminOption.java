@@ -1,4 +1,4 @@
-package dev.clockwise.cli.hot;
+package dev.clockwise.cli.load;
 
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.document.DocumentException;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** {@code --admin} and its companions: asks the admins of routers for {@code /hot}. */
-final class AdminOption {
+public final class AdminOption {
 
     private static final String LOCAL = "http://127.0.0.1:7070";
     private static final String TOKEN = "CLOCKWISE_ADMIN_TOKEN";
@@ -41,8 +41,8 @@ final class AdminOption {
             names = "--admin",
             paramLabel = "URL",
             split = ",",
-            description = "The admin of a router; name each router of the cluster (default " + LOCAL
-                    + "). The variable " + TOKEN + " holds their token.")
+            description = "The admin of a router, such as " + LOCAL + "; name each router of the cluster. The variable "
+                    + TOKEN + " holds their token.")
     private @Nullable List<String> admins;
 
     @Option(names = "--admin-ca", paramLabel = "FILE", description = "Trust admins by these certificates (PEM).")
@@ -51,8 +51,13 @@ final class AdminOption {
     @Option(names = "--cluster", paramLabel = "NAME", description = "Which cluster, if the routers serve several.")
     private @Nullable String cluster;
 
+    /** Whether a router was named. */
+    public boolean isGiven() {
+        return admins != null;
+    }
+
     /** The answer of each router, in the same order each time. */
-    List<RouterLoad> ask() {
+    public List<RouterLoad> ask() {
         List<String> urls = (admins == null ? List.of(LOCAL) : admins)
                 .stream().map(AdminOption::url).distinct().toList();
         return urls.stream().map(this::ask).toList();

@@ -1,5 +1,6 @@
-package dev.clockwise.cli.hot;
+package dev.clockwise.cli.load;
 
+import dev.clockwise.topology.text.Wording;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param cached whether a near cache answers it
  */
 @SuppressWarnings("ArrayRecordComponent")
-record BusyKey(
+public record BusyKey(
         byte @Nullable [] name,
         long length,
         String digest,
@@ -24,10 +25,15 @@ record BusyKey(
         String remedy,
         boolean cached) {
 
-    static final String NEAR_CACHE = "near-cache";
-    static final String SUB_KEYS = "sub-keys";
+    public static final String NEAR_CACHE = "near-cache";
+    public static final String SUB_KEYS = "sub-keys";
 
-    double commands() {
+    public double commands() {
         return reads + writes;
+    }
+
+    /** Its name or its digest, escaped for people. */
+    public String shown() {
+        return name == null ? "#" + digest : Wording.key(name, 0, name.length) + (length > name.length ? "…" : "");
     }
 }

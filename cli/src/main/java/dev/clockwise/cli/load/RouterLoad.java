@@ -1,4 +1,4 @@
-package dev.clockwise.cli.hot;
+package dev.clockwise.cli.load;
 
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param rates commands a second for the keys of each node, by its id
  * @param sent how many calls have gone to each node
  */
-record RouterLoad(Instant time, Map<String, Double> rates, Map<String, Double> sent, List<BusyKey> keys) {
+public record RouterLoad(Instant time, Map<String, Double> rates, Map<String, Double> sent, List<BusyKey> keys) {
 
     static RouterLoad of(Mapping answer) {
         Map<String, Double> rates = new LinkedHashMap<>();

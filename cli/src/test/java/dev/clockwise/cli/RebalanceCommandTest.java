@@ -1,0 +1,176 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.RedisListenerOptions;
+import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** {@code clockwise rebalance} at a real router in front of four servers, under skewed traffic. */
+class RebalanceCommandTest {
+
+    private static final int KEYS = 4000;
+    private static final int PIPELINE = 100;
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private Path file = Path.of("");
+    private Placement first = Placement.of(Topology.of(Node.of("none")));
+    private String options = "";
+    private int port;
+    private volatile boolean over;
+    private CompletableFuture<?> traffic = CompletableFuture.completedFuture(null);
+
+    private <T extends AutoCloseable> T own(T part) {
+        opened.push(part);
+        return part;
+    }
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        List<Node> nodes = new ArrayList<>();
+        for (String id : List.of("a", "b", "c", "d")) {
+            nodes.add(Node.of(id)
+                    .withAddress("redis://127.0.0.1:" + own(RedisServer.start()).port()));
+        }
+        first = Placement.of(Topology.of(SlotsRule.NATIVE, nodes));
+        file = Files.writeString(
+                folder.resolve("t.yaml"), TopologyDocument.write(first.topology(), DocumentFormat.YAML));
+        RedisListener listener = own(RedisListener.start(
+                own(TopologySource.open(file)),
+                new RedisListenerOptions(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                                1,
+                                FleetOptions.of(NodeOptions.of("test")))
+                        .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown())));
+        Admin admin = own(Admin.start(AdminOptions.loopback(0), Served.by(List.of(listener), "1")));
+        port = listener.address().getPort();
+        options = " -t " + file + " --admin " + admin.url() + " --seconds 2";
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        over = true;
+        try {
+            traffic.join();
+        } finally {
+            while (!opened.isEmpty()) {
+                opened.pop().close();
+            }
+        }
+    }
+
+    /** Increments the keys of a list in random order, again and again. No command may fail. */
+    private void send(List<String> keys) {
+        List<String> shuffled = new ArrayList<>(keys);
+        Collections.shuffle(shuffled, new Random(1));
+        traffic = CompletableFuture.runAsync(
+                () -> {
+                    try (TestClient client = new TestClient(port)) {
+                        for (int at = 0; !over; at += PIPELINE) {
+                            client.send(IntStream.range(at, at + PIPELINE)
+                                    .mapToObj(i -> "INCR " + shuffled.get(i % shuffled.size()) + "\r\n")
+                                    .collect(Collectors.joining())
+                                    .getBytes(StandardCharsets.UTF_8));
+                            for (int i = 0; i < PIPELINE; i++) {
+                                assertThat(client.readNumber()).isPositive();
+                            }
+                            LockSupport.parkNanos(2_000_000);
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                task -> new Thread(task, "traffic").start());
+    }
+
+    /** The keys of node a get so many commands each, and all others one. */
+    private List<String> keys(int times) {
+        return IntStream.range(0, KEYS)
+                .mapToObj(i -> "key:" + i)
+                .flatMap(key -> Collections.nCopies(first.owner(key).id().equals("a") ? times : 1, key).stream())
+                .toList();
+    }
+
+    @Test
+    @Tag("long")
+    void aSkewedFleetEndsWithinATenthOfTheExpectedLoad() {
+        send(keys(3));
+        CommandRun moved = CommandRun.expecting(0, "rebalance" + options + " --move --yes");
+        Matcher load = Pattern.compile("max/mean is ([0-9.]+) \\(measured\\), and ([0-9.]+) afterwards")
+                .matcher(moved.text());
+        assertThat(load.find()).as(moved.text()).isTrue();
+        assertThat(Double.parseDouble(load.group(1))).isGreaterThan(1.8);
+        double expected = Double.parseDouble(load.group(2));
+        assertThat(expected).isLessThan(1.1);
+
+        JsonNode after = CommandRun.of(("rebalance" + options + " --json").split(" ", -1))
+                .json();
+        assertThat(after.at("/load/maxOverMean").asDouble()).isCloseTo(expected, withinPercentage(10));
+    }
+
+    @Test
+    void noWeightHelpsAgainstOneKey() {
+        send(Stream.concat(keys(1).stream(), Collections.nCopies(KEYS, "star").stream())
+                .toList());
+        CommandRun run = CommandRun.expecting(1, "rebalance" + options + " --move --yes");
+        assertThat(run.text()).contains("No weight will help: key star alone has", "sub-keys");
+        assertThat(TopologyDocument.read(file)).isEqualTo(first.topology());
+    }
+
+    @Test
+    @Tag("long")
+    void checkAndPlanTakeTheLoadFromRouters() {
+        assertThat(CommandRun.expecting(2, "rebalance" + options).err())
+                .contains("measure under traffic")
+                .hasLineCount(1);
+        send(keys(3));
+        assertThat(CommandRun.expecting(1, "check" + options).text()).contains("uneven-load", "node \"a\" takes");
+        JsonNode plan = CommandRun.expecting(0, "plan" + options + " --remove a --ask none --json")
+                .json();
+        assertThat(plan.at("/load/nodes/0/id").asString()).isEqualTo("a");
+        assertThat(plan.at("/load/nodes/0/expectedCommandsPerSecond").asDouble())
+                .isZero();
+        assertThat(plan.at("/load/expectedMaxOverMean").asDouble()).isLessThan(1.15);
+    }
+}
