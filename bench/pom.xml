@@ -31,6 +31,14 @@
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-router</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-testkit</artifactId>
     </dependency>
     <dependency>

@@ -1,5 +1,6 @@
 package dev.clockwise.bench.replication;
 
+import dev.clockwise.bench.limits.Load;
 import dev.clockwise.bench.limits.RouterProcess;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.testkit.RedisServer;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,7 @@ import java.util.stream.DoubleStream;
 public final class ReplicationBench {
 
     private static final int SERVERS = 4;
+    private static final int KEYS = 100_000;
 
     private final Path launcher;
     private final int rounds;
@@ -73,8 +76,9 @@ public final class ReplicationBench {
         System.out.println("| who | command | pipeline | without a replica, commands a second | with one | ratio |");
         System.out.println("|---|---|--:|--:|--:|--:|");
         for (int pipeline : List.of(16, 1)) {
-            Load set = new Load(true, pipeline, false);
-            Load get = new Load(false, pipeline, false);
+            Load set = sets(pipeline, false);
+            SplittableRandom written = new SplittableRandom(1);
+            Load get = new Load(() -> "GET key:" + written.nextInt(KEYS), 2, pipeline, false);
             compare(
                     "Clockwise | SET",
                     pipeline,
@@ -89,13 +93,7 @@ public final class ReplicationBench {
                     plain.router().port(),
                     get,
                     replicated.router().port());
-            compare(
-                    "Redis, with `WAIT 1` | SET",
-                    pipeline,
-                    set,
-                    single.port(),
-                    new Load(true, pipeline, true),
-                    primary.port());
+            compare("Redis, with `WAIT 1` | SET", pipeline, set, single.port(), sets(pipeline, true), primary.port());
         }
         System.out.println();
         System.out.println(
@@ -104,6 +102,11 @@ public final class ReplicationBench {
         for (int victim = 0; victim < Math.min(rounds, SERVERS); victim++) {
             failOver(replicated, victim);
         }
+    }
+
+    private static Load sets(int pipeline, boolean wait) {
+        SplittableRandom random = new SplittableRandom(1);
+        return new Load(() -> "SET key:" + random.nextInt(KEYS) + " " + "x".repeat(100), 1, pipeline, wait);
     }
 
     private Fleet fleet() throws IOException, InterruptedException {
@@ -120,7 +123,7 @@ public final class ReplicationBench {
     /** The first round warms up, and does not count. */
     private void compare(String what, int pipeline, Load one, int onePort, Load other, int otherPort)
             throws IOException {
-        int commands = pipeline == 1 ? 100_000 : 800_000;
+        int commands = pipeline == 1 ? 50_000 : 500_000;
         double[][] figures = new double[3][rounds];
         for (int round = -1; round < rounds; round++) {
             int at = Math.max(0, round);
@@ -171,7 +174,7 @@ public final class ReplicationBench {
         long[] found = new long[3];
         try (TestClient client = fleet.router().connect()) {
             for (long good = System.nanoTime(); System.nanoTime() < end; found[0]++) {
-                if (client.ask(command + " key:" + found[0] % Load.KEYS + value).startsWith("-")) {
+                if (client.ask(command + " key:" + found[0] % KEYS + value).startsWith("-")) {
                     found[1]++;
                 } else {
                     found[2] = Math.max(found[2], System.nanoTime() - good);

@@ -109,7 +109,7 @@ final class ModelScript {
         int others = OWN + 3 + 2 * (int) call.number(OWN + 2);
         for (int i = OWN + 3; i < call.words().size(); i += i < others ? 2 : 4) {
             String key = call.word(i);
-            if (!newest && number <= number(GUARDS, key)) {
+            if (!newest && number <= number(GUARDS, primary + " " + key)) {
                 continue;
             }
             if (i < others) {
@@ -117,7 +117,7 @@ final class ModelScript {
             } else {
                 keys.put(key, call.word(i + 1).equals("string"), call.number(i + 2), call.word(i + 3));
             }
-            keys.setField(GUARDS, key, Long.toString(number));
+            keys.setField(GUARDS, primary + " " + key, Long.toString(number));
         }
         if (newest) {
             keys.setField(FLOORS, "high " + primary, Long.toString(number));

@@ -27,6 +27,8 @@ public final class Membership {
     final @Nullable Placement next;
     final Map<String, Holder> byId;
     final Map<String, Holder> byNextId;
+    final int replicas;
+    final int nextReplicas;
 
     private final Revision revision;
     private final Replication section;
@@ -40,6 +42,8 @@ public final class Membership {
         this.section = revision.replication().orElseThrow();
         this.placement = placement;
         this.next = next;
+        this.replicas = revision.storedReplicas();
+        this.nextReplicas = revision.nextStoredReplicas();
         this.byServer = new LinkedHashMap<>();
         this.byId = index(section.members(), placement.topology(), true);
         this.byNextId = next == null ? Map.of() : index(section.next(), next.topology(), false);
@@ -57,6 +61,8 @@ public final class Membership {
         this.section = same.section;
         this.placement = same.placement;
         this.next = same.next;
+        this.replicas = same.replicas;
+        this.nextReplicas = same.nextReplicas;
         this.byServer = same.byServer;
         this.byId = same.byId;
         this.byNextId = same.byNextId;

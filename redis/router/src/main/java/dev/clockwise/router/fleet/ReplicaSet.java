@@ -2,7 +2,6 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.topology.document.Member;
-import dev.clockwise.topology.document.Revision;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +29,10 @@ public final class ReplicaSet {
 
     /** Loads the key that is the first {@code length} bytes of an array. */
     public ReplicaSet load(Membership membership, byte[] key, int length) {
-        Revision revision = membership.revision();
-        if (nodes.length != revision.storedReplicas() || nextNodes.length != revision.nextStoredReplicas()) {
-            nodes = new Node[revision.storedReplicas()];
-            nextNodes = new Node[revision.nextStoredReplicas()];
+
+        if (nodes.length != membership.replicas || nextNodes.length != membership.nextReplicas) {
+            nodes = new Node[membership.replicas];
+            nextNodes = new Node[membership.nextReplicas];
             holders = new Holder[nodes.length + nextNodes.length];
         }
         present = membership.placement.owners(key, 0, length, nodes);

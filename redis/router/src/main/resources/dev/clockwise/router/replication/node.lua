@@ -52,38 +52,52 @@ if step == 'take' then
 end
 
 -- ARGV[5] is the primary and ARGV[6] its number. Then come ARGV[7] pairs of key and string, and the rest in fours.
+-- The guards are one field for each put, with the names of its keys. Only a put that was overtaken reads them.
 if step == 'put' then
-  local number, last, marks, m = ARGV[6], 7 + 2 * ARGV[7], {}, 0
-  local n, high, floor = tonumber(number), 'high ' .. ARGV[5], 'floor ' .. ARGV[5]
-  local known = redis.call('HMGET', floors, high, floor)
-  if n <= tonumber(known[2] or 0) then return {err = 'AGAIN floor'} end
-  local newest = n > tonumber(known[1] or 0)
-  if newest and last > 7 then redis.call('MSET', unpack(ARGV, 8, last)) end
+  local primary, number, last = ARGV[5], ARGV[6], 7 + 2 * ARGV[7]
+  local known = redis.call('HMGET', floors, 'high ' .. primary, 'floor ' .. primary)
+  local n, high, newer, same = tonumber(number), tonumber(known[1] or 0), {}, ''
+  if n <= math.max(tonumber(known[2] or 0), high - 1024) then return {err = 'AGAIN floor'} end
+  if n <= high then
+    local fields = {}
+    for later = n, high do fields[#fields + 1] = string.format('%s %d', primary, later) end
+    local puts = redis.call('HMGET', guards, unpack(fields))
+    for _, names in ipairs(puts) do
+      for _, key in ipairs(names and {cmsgpack.unpack(names)} or {}) do newer[key] = true end
+    end
+    same = puts[1] or ''
+  elseif last > 7 then
+    redis.call('MSET', unpack(ARGV, 8, last))
+  end
+  local keys, count = {}, 0
   for i = 8, last, 2 do
     local key = ARGV[i]
-    if newest or n > tonumber(redis.call('HGET', guards, key) or 0) then
-      if not newest then redis.call('SET', key, ARGV[i + 1]) end
-      marks[m + 1], marks[m + 2], m = key, number, m + 2
+    if not newer[key] then
+      if n <= high then redis.call('SET', key, ARGV[i + 1]) end
+      count = count + 1
+      keys[count] = key
     end
   end
   for i = last + 1, #ARGV, 4 do
     local key, kind, left, value = unpack(ARGV, i, i + 3)
-    if newest or n > tonumber(redis.call('HGET', guards, key) or 0) then
+    if not newer[key] then
       -- RESTORE reads 0 as no expiry.
       if left == '0' or left == '-2' then redis.call('UNLINK', key)
       elseif kind == 'string' then redis.call('SET', key, value, 'PX', left)
       else redis.call('RESTORE', key, left == '-1' and '0' or left, value, 'REPLACE') end
-      marks[m + 1], marks[m + 2], m = key, number, m + 2
+      count = count + 1
+      keys[count] = key
     end
   end
   -- Guards come last: a script that fails is not undone, and a guard without its value would lose a write.
-  if m > 0 then redis.call('HSET', guards, unpack(marks)) end
-  if newest then redis.call('HSET', floors, high, number) end
-  if redis.call('HLEN', guards) > 4096 then
+  if count > 0 then redis.call('HSET', guards, primary .. ' ' .. number, same .. cmsgpack.pack(unpack(keys))) end
+  if n > high then redis.call('HSET', floors, 'high ' .. primary, number) end
+  if redis.call('HINCRBY', floors, 'guarded', count) > 4096 then
     local all = redis.call('HGETALL', floors)
     for i = 1, #all, 2 do
       if all[i]:sub(1, 5) == 'high ' then redis.call('HSET', floors, 'floor ' .. all[i]:sub(6), all[i + 1]) end
     end
+    redis.call('HSET', floors, 'guarded', 0)
     redis.call('UNLINK', guards)
   end
   return 1

@@ -89,7 +89,7 @@ class NearCacheTest {
             reply.set(talk.ask(line));
             return cache.meter().hits() == hits + 1 && cache.meter().fills() == fills;
         });
-        return reply.get();
+        return requireNonNull(reply.get());
     }
 
     /** The clients here speak RESP 2, so only the tracking connection begins with HELLO. */
@@ -158,7 +158,7 @@ class NearCacheTest {
     void aReadBehindAWriteInOnePipelineSeesIt() throws IOException {
         cached(client, "GET k");
         freezeTracking();
-        client.send(("SET k new\r\nGET k\r\n").getBytes(UTF_8));
+        client.send("SET k new\r\nGET k\r\n".getBytes(UTF_8));
         client.read();
         assertThat(new String(client.read(), UTF_8)).isEqualTo(bulk("new"));
     }

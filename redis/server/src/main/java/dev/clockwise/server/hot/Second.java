@@ -15,6 +15,9 @@ final class Second {
     /** The sketch keeps three quarters of so many items. */
     private static final int SLOTS = 1024;
 
+    /** A use counts if it has more than one in so many commands. That bounds the work of each review. */
+    private static final int RAREST = 1000;
+
     /** One way in which a key was used at a node. */
     record Use(SampledKey key, KeySamples.Access access, String node) {}
 
@@ -46,8 +49,8 @@ final class Second {
     Map<Use, Long> frequent() {
         if (changed && sketch != null) {
             changed = false;
-            frequent = Stream.of(sketch.getFrequentItems(ErrorType.NO_FALSE_POSITIVES))
-                    .limit(256)
+            frequent = Stream.of(
+                            sketch.getFrequentItems(sketch.getStreamLength() / RAREST, ErrorType.NO_FALSE_POSITIVES))
                     .collect(Collectors.toMap(ItemsSketch.Row::getItem, ItemsSketch.Row::getLowerBound));
         }
         return frequent;

@@ -1,4 +1,4 @@
-package dev.clockwise.bench.replication;
+package dev.clockwise.bench.limits;
 
 import dev.clockwise.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
@@ -13,12 +13,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /** Many clients on one thread. Each sends a batch, and awaits all its replies. Values must not begin with a minus or hold a line end. */
-final class Load {
-
-    static final int KEYS = 100_000;
+public final class Load {
 
     private static final int CLIENTS = 50;
     private static final int BATCHES = 4096;
@@ -35,17 +33,20 @@ final class Load {
         boolean atLineStart = true;
     }
 
-    /** Batches of {@code SET} with 100 bytes, or of {@code GET} of the keys that such batches have set. {@code wait} ends each with {@code WAIT 1 0}. */
-    Load(boolean writes, int pipeline, boolean wait) {
+    /**
+     * Batches of commands.
+     *
+     * @param commands gives one line after another
+     * @param replyLines how many lines the reply to each has
+     * @param wait whether each batch ends with {@code WAIT 1 0}
+     */
+    public Load(Supplier<String> commands, int replyLines, int pipeline, boolean wait) {
         this.pipeline = pipeline;
-        this.lines = pipeline * (writes ? 1 : 2) + (wait ? 1 : 0);
-        SplittableRandom random = new SplittableRandom(1);
+        this.lines = pipeline * replyLines + (wait ? 1 : 0);
         for (int batch = 0; batch < BATCHES; batch++) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             for (int i = 0; i < pipeline; i++) {
-                String key = "key:" + random.nextInt(KEYS);
-                bytes.writeBytes(TestClient.request(
-                        TestClient.words(writes ? "SET " + key + " " + "x".repeat(100) : "GET " + key)));
+                bytes.writeBytes(TestClient.request(TestClient.words(commands.get())));
             }
             bytes.writeBytes(wait ? TestClient.request(TestClient.words("WAIT 1 0")) : new byte[0]);
             batches.add(ByteBuffer.allocateDirect(bytes.size()).put(bytes.toByteArray()));
@@ -53,7 +54,7 @@ final class Load {
     }
 
     /** Sends so many commands, and returns how many that were a second. An error reply ends it. */
-    double run(int port, int commands) throws IOException {
+    public double run(int port, int commands) throws IOException {
         List<SocketChannel> channels = new ArrayList<>();
         try (Selector selector = Selector.open()) {
             while (channels.size() < CLIENTS) {
