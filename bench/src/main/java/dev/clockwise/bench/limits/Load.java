@@ -71,7 +71,7 @@ public final class Load {
             for (SelectionKey key : selector.keys()) {
                 send(key, sent++);
             }
-            ByteBuffer replies = ByteBuffer.allocate(1 << 16);
+            byte[] replies = new byte[1 << 16];
             for (int done = 0; done < total; ) {
                 selector.select();
                 for (SelectionKey key : selector.selectedKeys()) {
@@ -101,13 +101,13 @@ public final class Load {
     }
 
     /** Returns whether the batch has all its replies. */
-    private static boolean read(SelectionKey key, ByteBuffer replies) throws IOException {
+    private static boolean read(SelectionKey key, byte[] bytes) throws IOException {
         Client client = (Client) key.attachment();
-        int count = ((SocketChannel) key.channel()).read(replies.clear());
+        int count = ((SocketChannel) key.channel()).read(ByteBuffer.wrap(bytes));
         if (count < 0) {
             throw new IOException("the server closed a connection");
         }
-        byte[] bytes = replies.array();
+
         for (int i = 0; i < count; i++) {
             if (client.atLineStart && bytes[i] == '-') {
                 throw new IOException(new String(bytes, i, Math.min(200, count - i), StandardCharsets.UTF_8));

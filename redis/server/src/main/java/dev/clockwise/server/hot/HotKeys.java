@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +50,11 @@ public final class HotKeys implements KeySamples {
     /** The commands of one key since some time. */
     private static final class Count {
 
-        final long[] byAccess = new long[Access.values().length];
+        long all;
+        long cacheable;
+        long writes;
         String node = "";
         long from;
-
-        long all() {
-            return LongStream.of(byAccess).sum();
-        }
     }
 
     private final LongSupplier clock;
@@ -128,10 +125,10 @@ public final class HotKeys implements KeySamples {
                     .mapToLong(Long::longValue)
                     .sum();
             counts(recent).forEach((key, count) -> {
-                double rate = rate(count.all(), recent.get(0).start, now);
-                double heat = Math.max(rate / HOT_RATE, Math.min(rate / LEAST_RATE, count.all() / total / HOT_PART));
+                double rate = rate(count.all, recent.get(0).start, now);
+                double heat = Math.max(rate / HOT_RATE, Math.min(rate / LEAST_RATE, count.all / total / HOT_PART));
                 Heat before = hot.get(key);
-                boolean isNew = heat >= 1 && count.all() >= LEAST_SAMPLES * Sampler.GAP;
+                boolean isNew = heat >= 1 && count.all >= LEAST_SAMPLES * Sampler.GAP;
                 if (before == null
                         ? isNew && isRecent(key, now) && makeRoom(rate)
                         : heat >= 0.5 && span == 2 * SECOND) {
@@ -179,15 +176,17 @@ public final class HotKeys implements KeySamples {
                     first.from = second.start;
                     return first;
                 });
-                count.byAccess[use.access().ordinal()] += commands;
+                count.all += commands;
+                count.cacheable += use.access() == Access.CACHEABLE ? commands : 0;
+                count.writes += use.access() == Access.WRITE ? commands : 0;
                 count.node = use.node();
             });
         }
         return counts;
     }
 
-    private static double rate(double commands, long from, long now) {
-        return commands * SECOND / Math.max(SECOND, now - from);
+    private static double rate(long commands, long from, long now) {
+        return (double) commands * SECOND / Math.max(SECOND, now - from);
     }
 
     /** The busiest keys, the busiest first. The rates of a hot key count from its first sample in the window. */
@@ -197,7 +196,7 @@ public final class HotKeys implements KeySamples {
         List<KeyLoad> loads = new ArrayList<>();
         counts(seconds).forEach((key, count) -> {
             Heat heat = hot.get(key);
-            if (heat == null && count.all() < 3 * Sampler.GAP) {
+            if (heat == null && count.all < 3 * Sampler.GAP) {
                 return;
             }
             long from = heat == null ? seconds.getFirst().start : count.from;
@@ -205,15 +204,13 @@ public final class HotKeys implements KeySamples {
                     .filter(second -> second.start - from >= 0)
                     .mapToLong(second -> second.nodes.getOrDefault(count.node, 0L))
                     .sum();
-            long cacheable = count.byAccess[Access.CACHEABLE.ordinal()];
-            long writes = count.byAccess[Access.WRITE.ordinal()];
             loads.add(new KeyLoad(
                     key,
                     count.node,
-                    rate(cacheable, from, now),
-                    rate(count.all() - writes, from, now),
-                    rate(writes, from, now),
-                    Math.min(1, (double) count.all() / Math.max(1, atNode)),
+                    rate(count.cacheable, from, now),
+                    rate(count.all - count.writes, from, now),
+                    rate(count.writes, from, now),
+                    Math.min(1, (double) count.all / Math.max(1, atNode)),
                     heat == null ? null : Duration.ofNanos(now - heat.since())));
         });
         loads.sort(Comparator.comparingDouble(KeyLoad::commands).reversed());
