@@ -58,7 +58,7 @@ class MoveReplicasTest {
                             "From 1 to 2 copies",
                             "GAINS KEYS",
                             "Copied 200 keys",
-                            "stored on 2 nodes. In sync: 3 of 3 nodes.");
+                            "stored on 2 nodes. In sync: 3 of 3 nodes, as last published.");
             site.assertCopies(2);
             assertThat(site.run(0, "move --replicas 2 --yes").text()).startsWith("Nothing to move.");
 

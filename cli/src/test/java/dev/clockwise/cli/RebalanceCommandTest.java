@@ -156,6 +156,7 @@ class RebalanceCommandTest {
         CommandRun run = CommandRun.expecting(1, "rebalance" + options + " --move --yes");
         assertThat(run.text()).contains("No weight will help: key star alone has", "sub-keys");
         assertThat(TopologyDocument.read(file)).isEqualTo(first.topology());
+        assertThat(CommandRun.expecting(1, "check" + options).err()).contains("No weight will help: key star");
     }
 
     @Test

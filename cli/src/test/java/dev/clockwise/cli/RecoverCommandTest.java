@@ -38,7 +38,7 @@ class RecoverCommandTest {
             CommandRun run = answering("yes", site);
 
             assertThat(run.code()).as(run.err()).isZero();
-            assertThat(run.text()).contains("Recovered.", "In sync: 3 of 3 nodes.");
+            assertThat(run.text()).contains("Recovered.", "In sync: 3 of 3 nodes, as last published.");
             assertThat(run.err()).contains("Accept this loss", "copying");
             for (String key : ReplicatedSite.keys().limit(30).toList()) {
                 List<String> holders = site.holders(key);

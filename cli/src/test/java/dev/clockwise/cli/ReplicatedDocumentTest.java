@@ -149,7 +149,9 @@ class ReplicatedDocumentTest {
     @Test
     void showAndHistoryNameTheFailover() {
         assertThat(run(0, "topology show").text())
-                .contains("In sync: 2 of 3 nodes.", "b is out-of-sync since version 6, needs hinted handoff");
+                .contains(
+                        "In sync: 2 of 3 nodes, as last published.",
+                        "b is out-of-sync since version 6, needs hinted handoff");
         assertThat(run(0, "topology history").text())
                 .contains("failover: b is out-of-sync")
                 .doesNotContain("alike");

@@ -7,6 +7,7 @@ import dev.clockwise.cli.keys.KeyLines;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.load.LoadOptions;
+import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.Numbers;
@@ -134,8 +135,9 @@ public final class CheckCommand implements Callable<Integer> {
             throw new Fault("--load and --admin both give the load: leave one out");
         }
         Map<String, BigDecimal> rates = new LinkedHashMap<>();
-        routers.measure(measuredAt, terminal)
-                .nodes()
+        MeasuredLoad measured = routers.measure(measuredAt, terminal);
+        measured.blame().ifPresent(terminal::warn);
+        measured.nodes()
                 .forEach((id, rate) -> rates.put(id, BigDecimal.valueOf(Math.max(1, Math.round(100 * rate)), 2)));
         return rates;
     }

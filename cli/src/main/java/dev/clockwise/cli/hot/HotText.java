@@ -52,7 +52,7 @@ final class HotText {
 
     private static String remedy(BusyKey key) {
         if (key.remedy().equals(BusyKey.SUB_KEYS)) {
-            return "written often, or read in ways that are not cached; spread it over sub-keys in the application";
+            return "written often, or read in ways that are not cached, such as by quorum; spread it over sub-keys in the application";
         }
         return key.cached()
                 ? "mostly read; the near cache answers it"

@@ -49,14 +49,24 @@ public final class LoadOptions {
                 .filter(node -> topology.node(node.id()).filter(Node::isActive).isPresent())
                 .forEach(node -> rates.put(node.id(), node.sent()));
         MeasuredLoad load = new MeasuredLoad(
-                rates, report.hot().stream().filter(key -> !key.cached()).toList());
+                rates,
+                report.hot().stream()
+                        .filter(key -> !key.cached() || hasMissedTheCache(key, report))
+                        .toList());
         long least = (long) LEAST_FOR_A_NODE * rates.size();
         if (load.total() * time < least) {
             throw new Fault("the routers sent " + Wording.plural(Math.round(load.total() * time), "command") + " in "
                     + time + " s, and a measurement needs " + Wording.count(least)
-                    + ": measure under traffic, or raise --seconds");
+                    + ": measure under traffic that no near cache answers, or raise --seconds");
         }
         return load;
+    }
+
+    /** A key may be cached now, and have reached its node for much of the measurement. */
+    private static boolean hasMissedTheCache(BusyKey key, HotReport report) {
+        return report.nodes().stream()
+                .anyMatch(node -> node.id().equals(key.node())
+                        && node.sent() - (node.commands() - key.commands()) > key.commands() / 4);
     }
 
     private List<RouterLoad> askAfter(int time) {

@@ -4,22 +4,44 @@ import dev.clockwise.Balance;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
+import dev.clockwise.topology.text.Wording;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The commands a second that reach the nodes.
  *
  * @param nodes by the id of each active node
- * @param keys the hot keys that no near cache answers
+ * @param keys the hot keys whose commands reach their nodes
  */
 public record MeasuredLoad(Map<String, Double> nodes, List<BusyKey> keys) {
 
     /** The load of all nodes. */
     public double total() {
         return nodes.values().stream().mapToDouble(Double::doubleValue).sum();
+    }
+
+    /** One line that names the key, if that alone has a node's fair load. Then no weight helps. */
+    public Optional<String> blame() {
+        double mean = total() / nodes.size();
+        return keys.stream()
+                .filter(key -> reaching(key) >= mean)
+                .max(Comparator.comparingDouble(this::reaching))
+                .map(key -> "No weight will help: key " + key.shown() + " alone has "
+                        + Wording.count(Math.round(reaching(key)))
+                        + " commands a second, and a node's fair load is " + Wording.count(Math.round(mean)) + ". "
+                        + (key.remedy().equals(BusyKey.NEAR_CACHE)
+                                ? "Let the near cache answer it"
+                                : "Split it into sub-keys")
+                        + " (docs/hot-keys.md).");
+    }
+
+    private double reaching(BusyKey key) {
+        return Math.min(key.commands(), nodes.getOrDefault(key.node(), 0.0));
     }
 
     /**

@@ -28,7 +28,7 @@ public final class SyncState {
                         : "Each key is stored on " + Wording.plural(section.tolerated() + 1L, "node") + ". In sync: "
                                 + (section.members().size()
                                         - section.notInSync().size()) + " of "
-                                + Wording.plural(section.members().size(), "node") + ".")
+                                + Wording.plural(section.members().size(), "node") + ", as last published.")
                 .orElse("Each key is stored on 1 node, without replication.");
     }
 

@@ -2,11 +2,9 @@ package dev.clockwise.cli.rebalance;
 
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
-import dev.clockwise.cli.load.BusyKey;
 import dev.clockwise.cli.load.LoadForecast;
 import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.topology.text.Wording;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,12 +40,9 @@ record Proposal(Verdict verdict, String reason, LoadForecast forecast, Movement 
         if (unchanged.maxOverMeanNow() <= TOLERANCE) {
             return new Proposal(Verdict.BALANCED, "No node is more than 5 % above the mean.", unchanged, none);
         }
-        double mean = load.total() / load.nodes().size();
-        Optional<BusyKey> culprit = load.keys().stream()
-                .filter(key -> key.commands() >= mean)
-                .max(Comparator.comparingDouble(BusyKey::commands));
-        if (culprit.isPresent()) {
-            return new Proposal(Verdict.HOT_KEY, blame(culprit.get(), mean), unchanged, none);
+        Optional<String> blame = load.blame();
+        if (blame.isPresent()) {
+            return new Proposal(Verdict.HOT_KEY, blame.get(), unchanged, none);
         }
         Movement best;
         try {
@@ -71,13 +66,6 @@ record Proposal(Verdict verdict, String reason, LoadForecast forecast, Movement 
                         "These weights move " + Wording.percent(best.moved()) + " of the keys (" + best.method() + ").",
                         forecast,
                         best);
-    }
-
-    private static String blame(BusyKey key, double mean) {
-        return "No weight will help: key " + key.shown() + " alone has " + Wording.count(Math.round(key.commands()))
-                + " commands a second, and a node's fair load is " + Wording.count(Math.round(mean)) + ". "
-                + (key.remedy().equals(BusyKey.NEAR_CACHE) ? "Turn the near cache on" : "Split it into sub-keys")
-                + " (docs/hot-keys.md).";
     }
 
     /** The options of {@code move} and {@code plan} that set the proposed weights. */

@@ -41,7 +41,12 @@ final class RecoverText {
                     " (counted on a sample):");
             share(loss.gone(), "are gone: all their nodes are empty");
             share(loss.outdated(), "go back to what a node had when it fell out of sync");
-            share(loss.restarted(), "lose the writes that were not on disk at the restart");
+            share(
+                    loss.restarted(),
+                    "go back to the disk of their first node that has one, even if another disk is newer");
+            if (loss.restarted() > 0) {
+                terminal.line("If one node's disk is older than the others, start that node empty first.");
+            }
         }
         if (loss.gone() > 0) {
             terminal.line("If an empty node has a snapshot or an append-only file, start it from that first.");

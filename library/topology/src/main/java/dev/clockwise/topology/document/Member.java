@@ -85,7 +85,7 @@ public record Member(String id, String incarnation, State state, long since, Mis
 
     /** This node, which is not in sync, after a restart or a flush. Hints are no longer enough then. */
     public Member withIncarnation(String other, boolean empty) {
-        return new Member(id, other, state, since, empty || missing == Missing.ALL ? Missing.ALL : Missing.UNKNOWN);
+        return new Member(id, other, state, since, empty ? Missing.ALL : Missing.UNKNOWN);
     }
 
     /** This node when another has failed or keys move: its hints no longer count, and its refill is not complete. */

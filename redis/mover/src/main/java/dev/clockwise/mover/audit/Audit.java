@@ -9,6 +9,7 @@ import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
@@ -199,7 +200,8 @@ public final class Audit implements AutoCloseable {
                     .filter(Member::isInSync)
                     .ifPresent(member -> server.attempt(() -> {
                         String name = "node " + server.client.node().quotedId();
-                        if (!state(server, "incarnation").equals(member.incarnation())) {
+                        if (!state(server, "incarnation").equals(member.incarnation())
+                                || !Incarnation.isOfRun(member, String.valueOf(server.runId))) {
                             throw new MoveException(name
                                     + " has restarted or was flushed: wait for its refill, or run clockwise recover");
                         }

@@ -70,7 +70,7 @@ final class Recovery {
             if (!now.name().equals(member.incarnation())) {
                 section = section.withFailed(section.member(member.id()).orElseThrow(), version);
                 section = section.with(
-                        section.member(member.id()).orElseThrow().withIncarnation(now.name(), now.empty()));
+                        section.member(member.id()).orElseThrow().withIncarnation(now.name(), now.isEmpty(member)));
             }
         }
         Membership joining = Membership.of(

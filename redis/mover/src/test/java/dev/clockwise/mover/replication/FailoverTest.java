@@ -261,4 +261,27 @@ class FailoverTest {
             assertThat(client.ask("SET " + text + " " + "x".repeat(1025))).startsWith("-KEYTOOLARGE");
         }
     }
+
+    @Test
+    void aNodeThatCameBackEmptyCountsAgainWhenItLoadsItsSnapshot(@TempDir Path disk) throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
+            fleet.fill(KEYS, "v");
+            fleet.snapshot("a", disk);
+            fleet.kill("a");
+            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
+            fleet.kill("b");
+            fleet.start("a");
+            fleet.start("b");
+            await(() -> fleet.member("a").missing() == Member.Missing.ALL);
+            String empty = fleet.member("a").incarnation();
+            fleet.kill("a");
+            fleet.start("a", "--dir", disk.toString());
+            await(() -> !fleet.member("a").incarnation().equals(empty));
+
+            Loss loss = fleet.withMover(Mover::surveyLoss);
+            assertThat(loss.gone()).isZero();
+            assertThat(fleet.withMover(mover -> mover.recover(loss)).problem()).isNull();
+            fleet.assertPlaced(KEYS, "v");
+        }
+    }
 }

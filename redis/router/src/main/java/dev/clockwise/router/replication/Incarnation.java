@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.Role;
+import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import java.util.HexFormat;
@@ -22,10 +23,10 @@ import java.util.regex.Pattern;
  * ends it, even with data from disk, and so does a flush.
  *
  * @param name as the document has it
- * @param empty whether the server had no earlier incarnation when it got this one
+ * @param previous the one that the server had when it got this one, from its disk; empty if it had none
  * @param dumpFormat the version of its {@code DUMP} format. Servers can be replicas of each other only if theirs are equal
  */
-public record Incarnation(String name, boolean empty, int dumpFormat) {
+public record Incarnation(String name, String previous, int dumpFormat) {
 
     private static final Pattern RUN_ID = Pattern.compile("\\brun_id:(\\S{1,64})");
 
@@ -41,10 +42,13 @@ public record Incarnation(String name, boolean empty, int dumpFormat) {
                     List<Value> names = ((Value.Values) reply).values();
                     return dumpFormat(link)
                             .thenApply(format -> new Incarnation(
-                                    names.get(0).toString(),
-                                    names.get(1).toString().isEmpty(),
-                                    format));
+                                    names.get(0).toString(), names.get(1).toString(), format));
                 });
+    }
+
+    /** Whether the server came back without a member's keys. It may have loaded what it had while it was empty. */
+    public boolean isEmpty(Member member) {
+        return previous.isEmpty() || (member.missing() == Member.Missing.ALL && previous.equals(member.incarnation()));
     }
 
     /** The {@link #dumpFormat} of a server that has an incarnation. */
@@ -62,7 +66,7 @@ public record Incarnation(String name, boolean empty, int dumpFormat) {
     /** Enters a version at a server, and fails unless that has the document's incarnation. The link must not reconnect. */
     public static CompletableFuture<NodeScript.Report> verify(Link link, Membership under, Holder at) {
         return runId(link)
-                .thenCompose(run -> isOfRun(at, run)
+                .thenCompose(run -> isOfRun(at.member(), run)
                         ? NodeScript.enter(link, under, at)
                         : CompletableFuture.failedFuture(StepException.lost()))
                 .exceptionally(problem -> {
@@ -91,14 +95,15 @@ public record Incarnation(String name, boolean empty, int dumpFormat) {
                         return; // the fence cannot be read either, and that refusal names the remedy
                     } else if (failed != null && failed.kind() != StepException.Kind.NEWER) {
                         handshake.refuse(failed.text());
-                    } else if (!isOfRun(holder, handshake.runId())) {
+                    } else if (!isOfRun(holder.member(), handshake.runId())) {
                         handshake.refuse(StepException.lost().text());
                     }
                 });
     }
 
-    private static boolean isOfRun(Holder holder, String runId) {
-        return holder.member().incarnation().startsWith(mark(runId));
+    /** Whether the server with this run id has not restarted since a member got its incarnation. */
+    public static boolean isOfRun(Member member, String runId) {
+        return member.incarnation().startsWith(mark(runId));
     }
 
     private static String mark(String runId) {

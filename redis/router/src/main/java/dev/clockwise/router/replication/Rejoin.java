@@ -123,8 +123,8 @@ final class Rejoin {
         }
         proposals.propose(
                 under,
-                under.section().with(holder.member().withIncarnation(found.name(), found.empty())),
-                holder + (found.empty() ? " is back, empty" : " has restarted"),
+                under.section().with(holder.member().withIncarnation(found.name(), found.isEmpty(holder.member()))),
+                holder + (found.isEmpty(holder.member()) ? " is back, empty" : " has restarted"),
                 () -> {});
     }
 

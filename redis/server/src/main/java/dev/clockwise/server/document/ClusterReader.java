@@ -144,14 +144,13 @@ final class ClusterReader {
     private static HotKeyOptions hotKeys(Section cluster) {
         Section section = cluster.section("hotKeys", List.of("detect", "names"));
         boolean detect = !section.has("detect") || section.truth("detect");
-        if (cluster.has("nearCache") && !detect) {
+        boolean cached = cluster.has("nearCache") && !cluster.isWord("nearCache", "off");
+        if (cached && !detect) {
             throw cluster.error(
                     "nearCache", "nearCache needs the detection of hot keys (was detect: false): remove one of them");
         }
         return new HotKeyOptions(
-                detect,
-                section.choice("names", HotKeyOptions.DEFAULT.names()),
-                cluster.has("nearCache") ? nearCache(cluster) : null);
+                detect, section.choice("names", HotKeyOptions.DEFAULT.names()), cached ? nearCache(cluster) : null);
     }
 
     private static NearCacheOptions nearCache(Section cluster) {
