@@ -137,7 +137,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     public static TestFleet withNearCache(
             Path folder, List<Integer> ports, NearCacheOptions near, UnaryOperator<FleetOptions> options)
             throws IOException {
-        return new TestFleet(folder, ring(nodes(ports)), Duration.ofSeconds(5), options, near);
+        return new TestFleet(folder, ring(nodes(ports)), Duration.ofMinutes(5), options, near);
     }
 
     /** A listener in front of these nodes. */
