@@ -2,6 +2,8 @@ package dev.clockwise.cli.options;
 
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.StandardInput;
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
@@ -13,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where a topology is kept: a file, {@code zk://…} or {@code etcd://…}. It prints without secrets. Immutable. */
+/** Where a topology is kept: a file, {@code zk://…}, {@code etcd://…} or {@code cluster://…}. It prints without secrets. Immutable. */
 public final class TopologyName {
 
     /** The value of a required option before it is parsed. */
@@ -42,6 +44,11 @@ public final class TopologyName {
     /** The file; null if this names a store on servers. */
     public @Nullable Path file() {
         return text.contains("://") && !Stores.isFile(text) ? null : Path.of(text);
+    }
+
+    /** Whether it names a Redis Cluster. */
+    public boolean isCluster() {
+        return ClusterAddress.isName(text);
     }
 
     /** The file, or nothing. */
@@ -73,7 +80,7 @@ public final class TopologyName {
                 throw TopologyOptions.withImportAdvice(e);
             }
         }
-        try (TopologySource source = TopologySource.open(text)) {
+        try (TopologySource source = isCluster() ? ClusterSource.open(text) : TopologySource.open(text)) {
             return source.current();
         }
     }

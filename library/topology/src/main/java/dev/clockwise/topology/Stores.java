@@ -35,6 +35,11 @@ public final class Stores {
                 yield ZooKeeperStore.open(name);
             }
             case "etcd" -> EtcdStore.open(name);
+            case "cluster" ->
+                throw new DocumentException(
+                        "cluster://",
+                        "a Redis Cluster keeps its own topology, without a document or history: read it with clockwise check,"
+                                + " change it with clockwise move, or open it with ClusterSource in a program");
             default ->
                 throw new DocumentException(
                         "the name of a topology",

@@ -38,8 +38,10 @@ import org.jspecify.annotations.Nullable;
  * @param user empty if there is none
  * @param ca the certificates to trust, in PEM; null for those of the JDK
  * @param identity the client's key and certificate, in one PEM file
+ * @hidden internal
  */
-record StoreAddress(
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public record StoreAddress(
         String shown,
         List<String> members,
         String path,
@@ -51,32 +53,44 @@ record StoreAddress(
 
     private static final String MEMBER = "(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
     private static final Pattern NAME =
-            Pattern.compile("(?<scheme>[A-Za-z]+://)(?:(?<user>[^:@/?]+)(?::(?<password>.*))?@)?"
+            Pattern.compile("(?<scheme>[A-Za-z-]+://)(?:(?<user>[^:@/?]*)(?::(?<password>.*))?@)?"
                     + "(?<members>" + MEMBER + "(?:," + MEMBER + ")*)"
-                    + "(?<path>(?:/\\w[\\w.-]*)+)(?:\\?(?<options>[^@]*))?");
+                    + "(?<path>(?:/\\w[\\w.-]*)*)(?:\\?(?<options>[^@]*))?");
     private static final Pattern OPTION = Pattern.compile("tls=true|(?:ca|identity|password-file)=.+");
 
     /** Reads a name. Its errors repeat no part that may be a secret. */
     static StoreAddress parse(String name, int usualPort) {
         Matcher parts = NAME.matcher(name);
-        if (!parts.matches()) {
+        if (!parts.matches() || parts.group("path").isEmpty() || "".equals(parts.group("user"))) {
             String scheme = name.substring(0, name.indexOf(':')) + "://";
             throw new StoreException(
                     scheme + "...",
                     "this is no name of a store: write " + scheme
                             + "HOST:PORT,HOST:PORT/PATH, with letters, digits and . _ - / in the path");
         }
+        StoreAddress address = of(parts, usualPort);
+        if (address.user.isEmpty() != address.password.isEmpty()) {
+            throw new StoreException(
+                    address.shown,
+                    "a login needs a user and a password: write USER@ before the hosts, and ?password-file=FILE after the path");
+        }
+        return address;
+    }
+
+    /** Reads a name of Redis servers, where the path and the user may be left out. Empty if it has another form. */
+    public static Optional<StoreAddress> parseRedis(String name, int usualPort) {
+        Matcher parts = NAME.matcher(name);
+        return parts.matches() ? Optional.of(of(parts, usualPort)) : Optional.empty();
+    }
+
+    private static StoreAddress of(Matcher parts, int usualPort) {
         String shown = parts.group("scheme").toLowerCase(Locale.ROOT) + parts.group("members") + parts.group("path");
         Map<String, String> options = options(shown, parts.group("options"));
         String user = decode(shown, parts.group("user"));
         Path passwordFile = file(shown, options, "password-file");
         String password =
                 passwordFile == null ? decode(shown, parts.group("password")) : firstLine(shown, passwordFile);
-        if (user.isEmpty() != password.isEmpty()) {
-            throw new StoreException(
-                    shown,
-                    "a login needs a user and a password: write USER@ before the hosts, and ?password-file=FILE after the path");
-        }
+
         List<String> members = Stream.of(parts.group("members").split(",", -1))
                 .map(member -> withPort(shown, member, usualPort))
                 .toList();

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -130,6 +131,16 @@ public record NodeAddress(
         return node.address() == null
                 ? "node " + node.quotedId() + " has no address, and its id"
                 : "the address of node " + node.quotedId();
+    }
+
+    /** The address of a node at {@code host:port}. An empty user or password is none. */
+    public static String text(String server, boolean tls, String user, String password) {
+        String login = password.isEmpty() ? "" : encoded(user) + ":" + encoded(password) + "@";
+        return (tls ? "rediss://" : "redis://") + login + server;
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Host and port. */

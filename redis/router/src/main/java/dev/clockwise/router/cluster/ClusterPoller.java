@@ -1,0 +1,79 @@
+package dev.clockwise.router.cluster;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.RedisProtocol;
+import io.netty.channel.EventLoop;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Asks servers for their view, over one connection each. Used in one event loop. */
+final class ClusterPoller {
+
+    private final ClusterAddress address;
+    private final Dialer dialer;
+    private final Map<String, NodeConnection> connections = new HashMap<>();
+
+    ClusterPoller(ClusterAddress address, Environment environment, EventLoop loop, NodeOptions options) {
+        this.address = address;
+        this.dialer = new Dialer(environment, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+    }
+
+    /** The view of the server at {@code HOST:PORT}. */
+    CompletableFuture<ClusterView> ask(String server) {
+        Node node = address.node(server);
+        NodeConnection connection = connections.get(server);
+        if (connection == null || connection.isClosed()) {
+            connection = NodeConnection.exclusive(node, RedisProtocol.CONTROL, dialer, any -> 0, id -> {});
+            connections.put(server, connection);
+        }
+        return InternalCommand.send(connection, "CLUSTER", "NODES")
+                .thenApply(reply -> ClusterView.parse(reply.toString(), NodeAddress.of(node)));
+    }
+
+    /** Whether the server has not answered the last question yet. */
+    boolean isBusy(String server) {
+        NodeConnection connection = connections.get(server);
+        return connection != null && connection.pending() > 0;
+    }
+
+    /** Closes the connections to all other servers. */
+    void keepOnly(Set<String> servers) {
+        for (String server : Set.copyOf(connections.keySet())) {
+            if (!servers.contains(server)) {
+                connections.remove(server).close();
+            }
+        }
+    }
+
+    /** Why a server gave no view, with the remedy. */
+    static String why(String server, Throwable problem) {
+        if (problem.getCause() instanceof IllegalArgumentException unreadable) {
+            return server + ": " + unreadable.getMessage();
+        }
+        InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+        String error = failed.error();
+        if (!failed.wasAnswered()) {
+            int cause = error.indexOf('(');
+            return cause < 0
+                    ? server + " does not answer"
+                    : server + " is down " + error.substring(cause, error.lastIndexOf(')') + 1);
+        }
+        if (error.contains("cluster support disabled")) {
+            return server + " is a plain server: name it in a topology file or with --nodes";
+        }
+        return error.startsWith("NOAUTH")
+                ? server + " wants a password: write cluster://:PASSWORD@HOST:PORT, or add ?password-file=FILE"
+                : server + " refuses CLUSTER NODES (" + Failure.shown(error) + ")";
+    }
+}

@@ -1,0 +1,96 @@
+package dev.clockwise.router.cluster;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.node.NodeAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What routers take from a view. Immutable.
+ *
+ * @param primaries by each address that a redirect may name
+ * @param members the servers that have not failed
+ * @param failing the primaries that have failed, and have a replica to take their place
+ * @param replaced the primaries whose replica has taken their place, and that do not know it yet
+ */
+record ClusterState(
+        ClusterView view,
+        Topology topology,
+        Map<String, Node> primaries,
+        Set<String> members,
+        Set<String> failing,
+        Set<String> replaced) {
+
+    /** The state by a view that follows another state. */
+    static ClusterState of(ClusterView view, ClusterAddress address, @Nullable ClusterState before) {
+        Topology topology =
+                before != null && owners(before.view).equals(owners(view)) ? before.topology : view.topology(address);
+        Map<String, Node> primaries = new HashMap<>();
+        Set<String> failing = new HashSet<>();
+        for (ClusterMember member : view.primaries()) {
+            topology.node(member.server()).ifPresent(node -> {
+                primaries.put(NodeAddress.of(node).host() + ":" + member.port(), node);
+                primaries.put(member.ip() + ":" + member.port(), node);
+                primaries.put(member.hostname() + ":" + member.port(), node);
+            });
+            if (member.hasFailed()
+                    && view.members().stream()
+                            .anyMatch(other -> other.primaryId().equals(member.id()) && !other.isSuspected())) {
+                failing.add(member.server());
+            }
+        }
+        Set<String> members = view.members().stream()
+                .filter(member -> !member.hasFailed() && (member.isPrimary() || member.isReplica()))
+                .map(ClusterMember::server)
+                .collect(Collectors.toSet());
+        return new ClusterState(
+                view, topology, primaries, members, failing, before == null ? Set.of() : before.replacedIn(view));
+    }
+
+    private static Map<String, Object> owners(ClusterView view) {
+        return view.primaries().stream()
+                .collect(Collectors.toMap(member -> member.id() + member.server(), ClusterMember::slots));
+    }
+
+    private Set<String> replacedIn(ClusterView later) {
+        Set<String> successors = later.primaries().stream()
+                .filter(member -> !member.slots().isEmpty())
+                .map(ClusterMember::id)
+                .collect(Collectors.toSet());
+        Set<String> succeeded = view.members().stream()
+                .filter(member -> successors.contains(member.id()))
+                .map(ClusterMember::primaryId)
+                .collect(Collectors.toSet());
+        return later.members().stream()
+                .filter(member -> member.isPrimary() && member.slots().isEmpty())
+                .filter(member -> succeeded.contains(member.id()) || replaced.contains(member.server()))
+                .map(ClusterMember::server)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether a view misses a failover that this one has, or is that of a node which has left the cluster. */
+    boolean isNewerThan(ClusterView other) {
+        return other.epoch() < view.epoch()
+                || other.primaries().stream()
+                        .noneMatch(member -> !member.slots().isEmpty()
+                                && view.withId(member.id()).isPresent());
+    }
+
+    /** Whether routers would do anything else under another state. */
+    boolean differsFrom(ClusterState other) {
+        return !(topology.equals(other.topology)
+                && members.equals(other.members)
+                && failing.equals(other.failing)
+                && replaced.equals(other.replaced));
+    }
+
+    /** Whether a failover may be under way. */
+    boolean isTroubled() {
+        return view.primaries().stream().anyMatch(ClusterMember::isSuspected);
+    }
+}
