@@ -35,7 +35,7 @@ public final class LocalRedis implements AutoCloseable {
     private static final Pattern READY = Pattern.compile("^(\\d+):.* Ready to accept connections");
 
     /** With these commands, any user of this machine could run code as our user. Redis 7 forbids that by itself. */
-    private static final List<String> BEFORE_7 =
+    static final List<String> BEFORE_7 =
             List.of("--user default on nopass ~* &* +@all -acl -module -debug -config +config|get".split(" ", -1));
 
     private final Watchdog watchdog;
