@@ -4,6 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentedCopy;
 import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.server.RouterSources;
 import dev.clockwise.topology.HistoryEntry;
@@ -85,6 +87,9 @@ final class EmbeddingSource implements TopologySource, ServerDesk.Supply {
 
     /** The source of any name. Only a file may have embedded nodes, because other machines read a store. */
     static TopologySource named(String name) {
+        if (ClusterAddress.isName(name)) {
+            return ClusterSource.open(name);
+        }
         return Stores.isFile(name)
                 ? open(Path.of(name))
                 : RouterSources.builder(name)

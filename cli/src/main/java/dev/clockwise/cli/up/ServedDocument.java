@@ -105,7 +105,8 @@ final class ServedDocument {
                 + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
                 + served.listener().address().getPort() + ": "
                 + Wording.plural(now.nodes().size(), "node") + ", "
-                + now.rule().type() + UpCommand.replicas(served.source().current()) + ", version "
+                + UpCommand.kind(served.source())
+                + UpCommand.replicas(served.source().current()) + ", version "
                 + served.source().current().version());
     }
 }

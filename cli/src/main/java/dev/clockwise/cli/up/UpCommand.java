@@ -13,6 +13,7 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
@@ -61,8 +62,10 @@ import picocli.CommandLine.Option;
             "  clockwise up --traffic",
             "  clockwise up --replicas 2 --traffic",
             "  clockwise up --traffic --celebrity --near-cache",
+            "  clockwise up --cluster --traffic",
             "  clockwise up -t topology.yaml --port 6400",
             "  clockwise up --nodes 10.0.0.1:6379,10.0.0.2:6379",
+            "  clockwise up -t cluster://10.0.0.1:6379,10.0.0.2:6379",
             "  clockwise up -c server.yaml",
             "",
             "Ends on Ctrl-C or SIGTERM: takes no more clients, and gives those that are there five seconds for replies"
@@ -101,6 +104,13 @@ public final class UpCommand implements Callable<Integer> {
             description = "Store each key on N nodes, which must all be embedded. A server that dies is then restarted"
                     + " and refilled. For other nodes, use clockwise move --replicas N.")
     private @Nullable String replicas;
+
+    @Option(
+            names = "--cluster",
+            description =
+                    "Start a Redis Cluster for the demo: three primaries, or as many as --embedded says, each with a replica."
+                            + " For your own cluster, use -t cluster://HOST:PORT.")
+    private boolean cluster;
 
     @Option(names = "--port", paramLabel = "P", description = "Where to listen; 0 for any free port (default 7379).")
     private @Nullable String port;
@@ -172,6 +182,11 @@ public final class UpCommand implements Callable<Integer> {
         if (celebrity && !traffic) {
             throw new Fault("--celebrity needs --traffic: add it; nothing was started");
         }
+        if (cluster && (config != null || asked != null || topology.isGiven())) {
+            throw new Fault(
+                    "--cluster starts a cluster with its own replicas: leave out -c, -t, --nodes and --replicas, or name"
+                            + " your cluster with -t cluster://HOST:PORT alone; nothing was started");
+        }
         if (config != null) {
             if (nearCache || showKeys) {
                 throw new Fault("--near-cache and --show-keys do not go with -c: give a cluster nearCache: {} or"
@@ -211,13 +226,14 @@ public final class UpCommand implements Callable<Integer> {
         try (EndSignal signal = new EndSignal(); // closed last, so that the log is written before the end
                 Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
                 DemoTopology inside = inside();
-                TopologySource source = source(inside, asked);
+                DemoCluster demo = demoCluster();
+                TopologySource source = demo == null ? source(inside, asked) : ClusterSource.open(demo.name());
                 RedisListener listener =
                         RedisListener.start(source, options(at, loops).withHotKeys(hotKeys()));
                 Admin admin = admin(operators, listener, source)) {
             listener.startPresence();
             PageAddress.report(terminal, admin, open);
-            report(listener, admin, source, inside);
+            report(listener, admin, source, inside, demo);
             try (Traffic client = traffic ? new Traffic(listener.address(), source::current, terminal) : null;
                     Celebrity fans = celebrity ? new Celebrity(listener.address(), terminal) : null) {
                 signal.await();
@@ -258,10 +274,19 @@ public final class UpCommand implements Callable<Integer> {
 
     /** The topology of the demo; null where the user names one. */
     private @Nullable DemoTopology inside() throws IOException {
-        return topology.namesNodes()
+        return topology.namesNodes() || cluster
                 ? null
                 : new DemoTopology(
                         embedded == null ? NODES : Numbers.whole("--embedded", embedded, 1, EmbeddedServers.MOST, "4"));
+    }
+
+    private @Nullable DemoCluster demoCluster() throws IOException, InterruptedException {
+        return cluster
+                ? new DemoCluster(
+                        embedded == null
+                                ? DemoCluster.FEWEST
+                                : Numbers.whole("--embedded", embedded, DemoCluster.FEWEST, DemoCluster.MOST, "3"))
+                : null;
     }
 
     private TopologySource source(@Nullable DemoTopology inside, @Nullable ReplicasOption asked) {
@@ -281,14 +306,21 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     private void report(
-            RedisListener listener, @Nullable Admin admin, TopologySource source, @Nullable DemoTopology inside)
+            RedisListener listener,
+            @Nullable Admin admin,
+            TopologySource source,
+            @Nullable DemoTopology inside,
+            @Nullable DemoCluster demo)
             throws IOException, InterruptedException {
         Topology now = source.current().topology();
         int at = listener.address().getPort();
         terminal.line("serving Redis clients on 127.0.0.1:" + at + ": "
-                + Wording.plural(now.nodes().size(), "node") + ", " + now.rule().type()
-                + replicas(source.current()) + ", version " + source.current().version());
-        for (Node node : now.nodes()) {
+                + Wording.plural(now.nodes().size(), "node") + ", " + kind(source) + replicas(source.current())
+                + ", version " + source.current().version());
+        if (demo != null) {
+            demo.report(terminal);
+        }
+        for (Node node : demo == null ? now.nodes() : List.<Node>of()) {
             OptionalLong pid = source instanceof EmbeddingSource own ? own.pid(node) : OptionalLong.empty();
             terminal.line("  " + Wording.id(node) + " at " + shownAddress(node)
                     + (pid.isPresent() ? ", embedded " + RedisBinary.chosen() + ", process " + pid.getAsLong() : ""));
@@ -309,6 +341,9 @@ public final class UpCommand implements Callable<Integer> {
         if (inside != null) {
             terminal.line("  clockwise move --add node-" + (now.nodes().size() + 1));
         }
+        if (demo != null) {
+            demo.suggest(terminal);
+        }
         if (celebrity) {
             terminal.line("  clockwise hot");
         }
@@ -316,6 +351,13 @@ public final class UpCommand implements Callable<Integer> {
             own.pid(now.nodes().get(0)).ifPresent(pid -> terminal.line("  kill -9 " + pid));
         }
         terminal.out().flush();
+    }
+
+    /** What a line calls the placement. */
+    static String kind(TopologySource source) {
+        return source instanceof ClusterSource
+                ? "Redis Cluster"
+                : source.current().topology().rule().type();
     }
 
     /** The part of a line that names the replicas; empty without replication. */

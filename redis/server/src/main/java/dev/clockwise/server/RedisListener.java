@@ -176,7 +176,9 @@ public final class RedisListener implements AutoCloseable {
 
     /** From now on each node shows what is served there, so that an audit may remove stray keys. Call it once. */
     public void startPresence() {
-        presence.start();
+        if (!fleet().table().isCluster()) {
+            presence.start();
+        }
     }
 
     /** The old values that the last change of the placement brought back. */

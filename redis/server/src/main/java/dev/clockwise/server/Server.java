@@ -43,7 +43,7 @@ public final class Server implements AutoCloseable {
      * @throws IllegalArgumentException if a topology cannot be read, or a node of it has no address
      */
     public static Server start(ServerDocument document) throws IOException {
-        return start(document, name -> RouterSources.builder(name).open());
+        return start(document, RouterSources::open);
     }
 
     /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology. The server closes them. */

@@ -85,6 +85,9 @@ class TlsTest {
     void allCommandsRunOfAClientThatClosesWithoutReading() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS)) {
             try (SSLSocket socket = connect(site.port(), "server.crt")) {
+                // The reply proves that the router has finished the handshake. A reset before that ends it, as at
+                // Redis.
+                assertThat(new TestClient(socket).ask("PING")).isEqualTo("+PONG\r\n");
                 socket.setSoLinger(true, 0);
                 socket.getOutputStream().write(bytes("INCR n\r\n".repeat(1000)));
             }

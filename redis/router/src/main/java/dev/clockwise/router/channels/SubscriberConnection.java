@@ -8,12 +8,15 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Notifications;
+import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +36,9 @@ final class SubscriberConnection implements PushListener {
     private final NodeConnection connection;
     private final Set<Topic> topics = new LinkedHashSet<>();
 
+    /** For each shard channel, how many SUNSUBSCRIBE have no reply yet. */
+    private final Map<String, Integer> leaving = new HashMap<>();
+
     /** Null until a topic can carry keyspace notifications. */
     private @Nullable NotificationFilter notifications;
 
@@ -49,7 +55,7 @@ final class SubscriberConnection implements PushListener {
     /** Asks the node for the messages of a topic. The topic hears the answer. */
     CompletableFuture<?> join(Topic topic, Topic.Place place) {
         topics.add(topic);
-        if (notifications == null && topic.isAtEveryNode()) {
+        if (notifications == null && topic.isAtEveryNode() && loop.cluster() == null) {
             notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
             // If this is refused, the filter does without announcements.
             CompletableFuture<?> unused = InternalCommand.send(connection, "subscribe", Notifications.SWITCH_CHANNEL);
@@ -59,7 +65,16 @@ final class SubscriberConnection implements PushListener {
                 topic.confirmed(place);
             } else {
                 InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
-                topic.failed(this, place, failed.error(), !failed.wasAnswered());
+                Redirect redirect = loop.cluster() == null ? null : Redirect.in(failed.error());
+                if (redirect != null && redirect.namesNode() && topic.redirected(this, place)) {
+                    hub.placeAgain(topic, node());
+                } else {
+                    topic.failed(
+                            this,
+                            place,
+                            redirect == null ? failed.error() : redirect.forClient(),
+                            !failed.wasAnswered());
+                }
             }
         });
     }
@@ -67,6 +82,12 @@ final class SubscriberConnection implements PushListener {
     /** Asks the node to send no more messages of a topic. */
     CompletableFuture<Value> leave(Topic topic) {
         topics.remove(topic);
+        if (topic.kind() == Topic.Kind.SHARD) {
+            leaving.merge(topic.name(), 1, Integer::sum);
+            return ask(topic.kind().unsubscribe(), topic)
+                    .whenComplete((answer, problem) ->
+                            leaving.computeIfPresent(topic.name(), (name, count) -> count == 1 ? null : count - 1));
+        }
         return notifications != null
                         && topic.name().equals(Notifications.SWITCH_CHANNEL)
                         && topic.kind() == Topic.Kind.CHANNEL
@@ -87,6 +108,11 @@ final class SubscriberConnection implements PushListener {
     @Override
     public boolean pushed(ByteBuf bytes) {
         Message message = Message.of(bytes);
+        if (message != null && message.word().equals("sunsubscribe") && !leaving.containsKey(message.name())) {
+            bytes.release();
+            ended(message.name());
+            return false;
+        }
         if (message != null && message.isAnswer()) {
             return true;
         }
@@ -102,6 +128,21 @@ final class SubscriberConnection implements PushListener {
             bytes.release();
         }
         return false;
+    }
+
+    /** A cluster's node has ended a subscription, because its slot has moved. Its subscribers may miss messages, and are closed. */
+    private void ended(String channel) {
+        for (Topic topic : List.copyOf(topics)) {
+            if (topic.kind() == Topic.Kind.SHARD && topic.name().equals(channel)) {
+                topics.remove(topic);
+                topic.lost(this, "TRYAGAIN the slot of this channel has moved: subscribe again");
+            }
+        }
+    }
+
+    /** The node at the other end. */
+    Node node() {
+        return connection.node();
     }
 
     @Override

@@ -1,12 +1,14 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Planner;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
@@ -14,8 +16,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +44,10 @@ public final class SubscriptionHub implements TableWatcher {
      */
     private static final long LEAVE_AFTER_SECONDS = 10;
 
+    private static final long REDIRECT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final FleetLoop loop;
+    private final @Nullable ClusterFeed cluster;
     private final FanOut fanOut;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
 
@@ -58,6 +66,7 @@ public final class SubscriptionHub implements TableWatcher {
     /** The hub of one event loop. */
     public SubscriptionHub(FleetLoop loop) {
         this.loop = loop;
+        this.cluster = loop.cluster();
         this.fanOut = new FanOut(loop);
         for (Topic.Kind kind : Topic.Kind.values()) {
             topics.put(kind, new HashMap<>());
@@ -86,6 +95,10 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Sees to it that the messages of a topic come from the nodes where they are sent. */
     void place(RoutingTable table, Topic topic) {
+        if (cluster != null) {
+            placeInCluster(cluster, table, topic);
+            return;
+        }
         List<SubscriberConnection> homes = feeds(table, topic);
         if (homes.isEmpty()) {
             topic.fail(Planner.NO_OWNER, true);
@@ -94,10 +107,41 @@ public final class SubscriptionHub implements TableWatcher {
         }
     }
 
+    /** A topic does not follow its slot, because a change of source would lose or repeat messages. */
+    private void placeInCluster(ClusterFeed members, RoutingTable table, Topic topic) {
+        SubscriberConnection source = topic.source;
+        if (source == null) {
+            source = feed(Planner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
+            topic.source = source;
+        } else if (!members.isMember(source.node())) {
+            source.abort();
+            return;
+        }
+        Set<SubscriberConnection> homes = new LinkedHashSet<>(List.of(source));
+        if (topic.isAtEveryNode()) {
+            homes.addAll(feeds(table, topic));
+        }
+        topic.placeAt(List.copyOf(homes), List.of());
+    }
+
+    /** A node has redirected a subscription. It is placed again when the table may have caught up. */
+    void placeAgain(Topic topic, Node from) {
+        Objects.requireNonNull(cluster).stalled(from);
+        loop.after(REDIRECT_NANOS, () -> {
+            if (!topic.isOver()) {
+                place(loop.table(), topic);
+            }
+        });
+    }
+
+    private SubscriberConnection feed(Node node) {
+        return feeds.computeIfAbsent(server(node), absent -> new SubscriberConnection(this, loop, node));
+    }
+
     private List<SubscriberConnection> feeds(RoutingTable table, Topic topic) {
         List<SubscriberConnection> found = new ArrayList<>();
         for (Node node : homes(table, topic)) {
-            found.add(feeds.computeIfAbsent(server(node), absent -> new SubscriberConnection(this, loop, node)));
+            found.add(feed(node));
         }
         return found;
     }
@@ -157,7 +201,7 @@ public final class SubscriptionHub implements TableWatcher {
             endHandoverLater();
         }
         if (!(wasMoving && now.isSwitching())) {
-            all().forEach(topic -> place(now, topic));
+            all().stream().filter(topic -> !topic.isOver()).forEach(topic -> place(now, topic));
         }
     }
 
@@ -174,21 +218,36 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** A message has arrived. Its bytes stay the caller's. */
     void received(SubscriberConnection from, Message message, ByteBuf bytes) {
-        if (handover == null || !handover.holds(from, message, bytes)) {
+        if (cluster != null
+                ? isOriginal(from, message, bytes)
+                : handover == null || !handover.holds(from, message, bytes)) {
             deliver(message, bytes);
         }
     }
 
-    /** Gives a message of a node, which stays as it is, to all who listen. */
-    void deliver(Message message, ByteBuf bytes) {
+    /** Whether this copy of a cluster's message counts: a notification from a primary, or a message from its topic's source. */
+    private boolean isOriginal(SubscriberConnection from, Message message, ByteBuf bytes) {
+        if (message.isPublished() && Notifications.isChannel(message.channel(bytes))) {
+            return loop.table().has(Endpoint.of(from.node()));
+        }
+        Topic topic = topicOf(message);
+        return topic != null && topic.source == from;
+    }
+
+    private @Nullable Topic topicOf(Message message) {
         for (Topic.Kind kind : Topic.Kind.values()) {
             if (kind.message().equals(message.word())) {
-                Topic topic = of(kind).get(message.name());
-                if (topic != null) {
-                    fanOut.deliver(topic.listeners(), bytes);
-                }
-                return;
+                return of(kind).get(message.name());
             }
+        }
+        return null;
+    }
+
+    /** Gives a message of a node, which stays as it is, to all who listen. */
+    void deliver(Message message, ByteBuf bytes) {
+        Topic topic = topicOf(message);
+        if (topic != null) {
+            fanOut.deliver(topic.listeners(), bytes);
         }
     }
 

@@ -53,6 +53,8 @@ final class Topic {
         private boolean coming;
     }
 
+    private static final int MOST_REDIRECTS = 100;
+
     private final SubscriptionHub hub;
     private final Kind kind;
     private final String name;
@@ -65,6 +67,11 @@ final class Topic {
 
     private CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Map<SubscriberConnection, Place> places = new LinkedHashMap<>();
+    /** In a Redis Cluster every node has each message. They are taken from this one, for as long as the topic lasts. */
+    @Nullable
+    SubscriberConnection source;
+
+    private int redirects;
     private boolean leavingLater;
 
     /** A node stopped being a home while the timer ran. It must get its full time too. */
@@ -218,6 +225,7 @@ final class Topic {
     /** A node has ended its connection: those who rely on it are let go. */
     void lost(SubscriberConnection feed, String error) {
         Place place = places.remove(feed);
+        source = source == feed ? null : source;
         if (place != null && place.home) {
             fail(error, true);
         }
@@ -228,10 +236,26 @@ final class Topic {
 
         if (places.remove(feed, place)) {
             feed.forget(this);
+            source = source == feed ? null : source;
             if (place.home) {
                 fail(error, lost);
             }
         }
+    }
+
+    /** The node does not own the slot of this shard channel. Returns whether it should be placed again. */
+    boolean redirected(SubscriberConnection feed, Place place) {
+        if (++redirects > MOST_REDIRECTS || !places.remove(feed, place)) {
+            return false;
+        }
+        feed.forget(this);
+        source = null;
+        return true;
+    }
+
+    /** Whether nobody needs it any more. */
+    boolean isOver() {
+        return over;
     }
 
     /** There is no way to its messages: requests to listen get an error, and those who listen are let go. */

@@ -28,7 +28,12 @@ final class FenceCheck {
     /** Reads the fence, and reports the result to the handshake. The name must have been sent before. */
     static void obey(Fencing fencing, Handshake handshake) {
         CompletableFuture<?> unused = read(fencing, handshake).whenComplete((check, problem) -> {
-            if (problem != null) {
+            if (handshake.isClusterNode()
+                    || (problem != null
+                            && InternalCommand.Failed.of(problem).error().startsWith("MOVED "))) {
+                handshake.refuse(
+                        "it is a node of a Redis Cluster: use cluster://" + handshake.address() + " as the topology");
+            } else if (problem != null) {
                 refuse(handshake, InternalCommand.Failed.of(problem));
             } else if (handshake.role() == Role.ONLOOKER) {
                 handshake.accept();

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public interface ClusterFeed {
 
+    /** Why a {@linkplain #isReplaced replaced} primary gets no commands. */
+    String REPLACED = "the cluster is replacing it by its replica";
+
     /** The options with the TLS files that the cluster's name gives. */
     NodeOptions secured(NodeOptions options);
 

@@ -36,6 +36,7 @@ public final class Fleet implements AutoCloseable {
 
     private final FleetOptions options;
     private final TopologySource source;
+    private final @Nullable ClusterFeed cluster;
     private final Map<EventLoop, FleetLoop> loops = new LinkedHashMap<>();
 
     private final FleetState state;
@@ -61,33 +62,25 @@ public final class Fleet implements AutoCloseable {
     private Fleet(
             TopologySource source,
             Environment environment,
-            FleetOptions options,
+            FleetOptions given,
             Readmission readmission,
             BiConsumer<Handshake, RoutingTable> greeting) {
-        this.options = options;
+        this.cluster = source instanceof ClusterFeed feed ? feed : null;
+        this.options = cluster == null ? given : given.withNodes(cluster.secured(given.nodes()));
         this.source = source;
         Revision first = source.current();
         requireServable(first);
         requirePolicyFits(first);
 
         state = new FleetState(
-                first,
+                RoutingTable.of(first, cluster != null),
                 options,
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)),
                 new Loops());
         Map<String, DoubtfulConnections> doubtful = new ConcurrentHashMap<>();
         for (EventLoop loop : environment.loops()) {
-            Dialer dialer = new Dialer(
-                    environment,
-                    loop,
-                    options.nodes(),
-                    doubtful,
-                    new Fencing(
-                            source,
-                            loop,
-                            options.nodes(),
-                            handshake -> greeting.accept(handshake, tableOf(handshake))));
-            loops.put(loop, new FleetLoop(environment, loop, dialer, state, loops.isEmpty()));
+            Dialer dialer = new Dialer(environment, loop, options.nodes(), doubtful, lastStep(loop, greeting));
+            loops.put(loop, new FleetLoop(environment, loop, dialer, state, cluster, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
         checks = new HealthChecks(controlLoop(), state, options.checks());
@@ -117,6 +110,22 @@ public final class Fleet implements AutoCloseable {
             Readmission readmission,
             BiConsumer<Handshake, RoutingTable> greeting) {
         return new Fleet(source, environment, options, readmission, greeting);
+    }
+
+    /** A cluster needs no fence, because its nodes redirect what is not theirs. */
+    private Handshake.Step lastStep(EventLoop loop, BiConsumer<Handshake, RoutingTable> greeting) {
+        ClusterFeed feed = cluster;
+        if (feed == null) {
+            return new Fencing(
+                    source, loop, options.nodes(), handshake -> greeting.accept(handshake, tableOf(handshake)));
+        }
+        return handshake -> {
+            if (feed.isReplaced(Node.of(handshake.address().toString()))) {
+                handshake.refuse(ClusterFeed.REPLACED);
+            } else {
+                Handshake.Step.NONE.run(handshake);
+            }
+        };
     }
 
     /** A connection to a new node is opened before the table that has the node is published. */
@@ -190,6 +199,10 @@ public final class Fleet implements AutoCloseable {
         }
         accepted = next;
         refusal = null;
+        if (next.isCluster()) {
+            publish(next); // the cluster has changed already
+            return;
+        }
         if (next.holds()) {
             publish(next); // a mover waits for this, so it comes before step 2
         }
@@ -252,6 +265,10 @@ public final class Fleet implements AutoCloseable {
     }
 
     private void requirePolicyFits(Revision revision) {
+        if (options.policy() == FailurePolicy.REROUTE && cluster != null) {
+            throw new IllegalArgumentException(
+                    "policy reroute does not fit a Redis Cluster, whose nodes serve only their own slots: remove the policy");
+        }
         if (options.policy() == FailurePolicy.REROUTE && revision.replication().isPresent()) {
             throw new IllegalArgumentException("policy reroute does not fit a replicated topology, where replicas serve"
                     + " for a node that is down: remove the policy");

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes as one event loop reaches them. All clients of the loop share one connection to each node, so no command
@@ -45,6 +46,7 @@ public final class FleetLoop {
 
     private final Dialer dialer;
     private final FleetState state;
+    private final @Nullable ClusterFeed cluster;
     private final NodeObserver observer;
     private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
     private final ConnectionPool pool = new ConnectionPool(this);
@@ -84,7 +86,14 @@ public final class FleetLoop {
         }
     };
 
-    FleetLoop(Environment environment, EventLoop loop, Dialer dialer, FleetState state, boolean first) {
+    FleetLoop(
+            Environment environment,
+            EventLoop loop,
+            Dialer dialer,
+            FleetState state,
+            @Nullable ClusterFeed cluster,
+            boolean first) {
+        this.cluster = cluster;
         this.environment = environment;
         this.loop = loop;
         this.dialer = dialer;
@@ -138,6 +147,9 @@ public final class FleetLoop {
 
     private void updateConnections() {
         List<NodeConnection> before = allShared();
+        if (cluster != null) {
+            dropReplaced(cluster);
+        }
         coming.removeIf(next -> next.version() <= table.version());
         shared.keySet().removeIf(endpoint -> !isKnown(endpoint));
         sharedByNode.clear();
@@ -157,6 +169,18 @@ public final class FleetLoop {
             }
         }
         pool.rename();
+    }
+
+    /** A replaced primary may wake and say OK to writes that are then lost. So nothing more is read from it. */
+    private void dropReplaced(ClusterFeed feed) {
+        for (NodeConnection connection : allShared()) {
+            if (feed.isReplaced(connection.node())) {
+                connection.reconnect(ClusterFeed.REPLACED);
+            }
+        }
+        List.copyOf(exclusive).stream()
+                .filter(connection -> feed.isReplaced(connection.node()))
+                .forEach(NodeConnection::abort);
     }
 
     private boolean isKnown(Endpoint endpoint) {
@@ -249,6 +273,11 @@ public final class FleetLoop {
     /** Runs a task in this loop after so many nanoseconds. */
     public void after(long nanos, Runnable task) {
         Future<?> unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** The Redis Cluster behind the table; null for plain servers. */
+    public @Nullable ClusterFeed cluster() {
+        return cluster;
     }
 
     /** The router's options. */

@@ -39,6 +39,10 @@ public record FleetOptions(
         return new FleetOptions(nodes, FailurePolicy.FAIL_FAST, Checks.DEFAULT, List.of(new FleetLog()));
     }
 
+    FleetOptions withNodes(NodeOptions other) {
+        return new FleetOptions(other, policy, checks, events, replication);
+    }
+
     /** These with another policy. */
     public FleetOptions withPolicy(FailurePolicy other) {
         return new FleetOptions(nodes, other, checks, events, replication);

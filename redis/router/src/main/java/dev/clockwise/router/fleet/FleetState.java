@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeObserver;
-import dev.clockwise.topology.document.Revision;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,11 +45,11 @@ final class FleetState {
      *
      * @param returning hears, within the change, of a node that is coming back
      */
-    FleetState(Revision first, FleetOptions options, Consumer<Node> returning, Loops loops) {
+    FleetState(RoutingTable first, FleetOptions options, Consumer<Node> returning, Loops loops) {
         this.loops = loops;
         this.options = options;
         this.returning = returning;
-        this.table = RoutingTable.of(first);
+        this.table = first;
         first.topology().nodes().forEach(node -> healths.put(node.id(), health(node)));
     }
 

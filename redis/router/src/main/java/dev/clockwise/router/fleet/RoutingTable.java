@@ -32,6 +32,7 @@ public final class RoutingTable {
     private final List<Node> activeNext;
     private final boolean holds;
     private final boolean overdue;
+    private final boolean cluster;
 
     private RoutingTable(
             Revision revision,
@@ -40,7 +41,9 @@ public final class RoutingTable {
             @Nullable Membership membership,
             Set<String> out,
             Set<String> returning,
-            boolean overdue) {
+            boolean overdue,
+            boolean cluster) {
+        this.cluster = cluster;
         this.topology = placement.topology();
         this.revision = revision;
         this.placement = placement;
@@ -49,8 +52,10 @@ public final class RoutingTable {
         this.returning = returning;
         this.moving = moving;
         this.membership = membership;
-        this.serving = membership == null ? active : membership.serving();
-        this.activeNext = moving == null ? active : activeIn(moving.after().topology());
+        // A primary of a cluster can get its first keys before the router learns of its slots.
+        List<Node> reached = cluster ? topology.nodes() : active;
+        this.serving = membership == null ? reached : membership.serving();
+        this.activeNext = moving == null ? reached : activeIn(moving.after().topology());
         this.holds = revision.deadline().isPresent();
         this.overdue = overdue;
     }
@@ -60,13 +65,14 @@ public final class RoutingTable {
     }
 
     /** A table in which no node is out. */
-    static RoutingTable of(Revision revision) {
-        return plain(revision.version(), Placement.of(revision.topology())).then(revision);
+    static RoutingTable of(Revision revision, boolean cluster) {
+        return plain(revision.version(), Placement.of(revision.topology()), cluster)
+                .then(revision);
     }
 
-    private static RoutingTable plain(long version, Placement placement) {
+    private static RoutingTable plain(long version, Placement placement, boolean cluster) {
         return new RoutingTable(
-                Revision.of(version, placement.topology()), placement, null, null, Set.of(), Set.of(), false);
+                Revision.of(version, placement.topology()), placement, null, null, Set.of(), Set.of(), false, cluster);
     }
 
     /** The table of a later document. It shares the placements that are built already. */
@@ -84,7 +90,7 @@ public final class RoutingTable {
         }
         Membership members =
                 later.replication().isEmpty() ? null : Membership.of(later, now, keys == null ? null : keys.after());
-        return new RoutingTable(later, now, keys, members, Set.of(), Set.of(), false);
+        return new RoutingTable(later, now, keys, members, Set.of(), Set.of(), false, cluster);
     }
 
     private Placement placed(Topology wanted) {
@@ -113,7 +119,14 @@ public final class RoutingTable {
     /** This table with others standing in for some nodes, and none for those that are coming back. */
     RoutingTable with(Set<String> nodesOut, Set<String> nodesReturning) {
         return new RoutingTable(
-                revision, placement, moving, membership, Set.copyOf(nodesOut), Set.copyOf(nodesReturning), overdue);
+                revision,
+                placement,
+                moving,
+                membership,
+                Set.copyOf(nodesOut),
+                Set.copyOf(nodesReturning),
+                overdue,
+                cluster);
     }
 
     /** This table with what the router knows about its replicated fleet. */
@@ -125,7 +138,8 @@ public final class RoutingTable {
                 membership == null ? null : membership.with(reach),
                 out,
                 returning,
-                overdue);
+                overdue,
+                cluster);
     }
 
     /**
@@ -150,12 +164,17 @@ public final class RoutingTable {
 
     /** This table when its hold has lasted too long. */
     RoutingTable asOverdue() {
-        return new RoutingTable(revision, placement, moving, membership, out, returning, true);
+        return new RoutingTable(revision, placement, moving, membership, out, returning, true, cluster);
     }
 
     /** The table after the switch, to prepare for it. Without a move it is this table. */
     public RoutingTable afterMove() {
-        return moving == null ? this : plain(version(), moving.after());
+        return moving == null ? this : plain(version(), moving.after(), cluster);
+    }
+
+    /** Whether the nodes are the primaries of a Redis Cluster. */
+    public boolean isCluster() {
+        return cluster;
     }
 
     /** Whether a move is under way. */
@@ -195,7 +214,7 @@ public final class RoutingTable {
     }
 
     /** Whether commands may go to this node: it owns keys, or will after the move. */
-    boolean uses(Node node) {
+    public boolean uses(Node node) {
         return isActive(node) || activeNext.stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
     }
 

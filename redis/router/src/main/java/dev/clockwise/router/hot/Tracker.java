@@ -8,6 +8,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -105,25 +106,42 @@ final class Tracker implements PushListener {
         if (open > 0 && loop.nanoTime() - sentAt >= cache.leaseNanos / 2) {
             fail(null);
         } else if (open == 0 && ready) {
-            byte[][] words = Stream.concat(
-                            Stream.of(InternalCommand.bytes("TOUCH")),
-                            keys.stream().map(each -> each.key))
-                    .toArray(byte[][]::new);
             sentAt = loop.nanoTime();
-            open = 1;
-            send(RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(), reply -> {
-                if (RedisProtocol.isError(reply)) {
-                    fail(reply.toString(StandardCharsets.UTF_8).substring(1));
-                }
-            });
+            if (table.isCluster()) {
+                open = keys.size();
+                keys.forEach(key -> touch(List.of(key)));
+            } else {
+                open = 1;
+                touch(keys);
+            }
         }
+    }
+
+    private void touch(List<HotKey> keys) {
+        byte[][] words = Stream.concat(
+                        Stream.of(InternalCommand.bytes("TOUCH")), keys.stream().map(each -> each.key))
+                .toArray(byte[][]::new);
+        send(RequestReader.request(ByteBufAllocator.DEFAULT, words).frame(), reply -> {
+            if (RedisProtocol.isError(reply)) {
+                fail(
+                        Redirect.in(reply) == null
+                                ? reply.toString(StandardCharsets.UTF_8).substring(1)
+                                : null);
+            }
+        });
     }
 
     private void fill() {
         Set<Fill> fills = new LinkedHashSet<>();
         demands.forEach(demand -> fills.add(new Fill(demand.key(), demand.query())));
         sentAt = loop.nanoTime();
-        open = 2 * fills.size();
+        // A slot can leave a cluster's node without an invalidation. So each round asks whether its keys are still
+        // there.
+        List<HotKey> checked = table.isCluster()
+                ? cache.keys().all().stream().filter(key -> key.tracker == this).toList()
+                : List.of();
+        open = 2 * fills.size() + checked.size();
+        checked.forEach(key -> touch(List.of(key)));
         cache.meter.fills.add(fills.size());
         fills.forEach(fill -> new Filling(fill).send());
     }
@@ -181,7 +199,7 @@ final class Tracker implements PushListener {
         connection.send(OwnCall.read(
                 frame,
                 reply -> {
-                    if (open == 1) {
+                    if (open == 1 && !RedisProtocol.isError(reply)) {
                         confirmedAt = sentAt; // before the waiting reads go on, so that those behind them find it
                     }
                     if (!closed) {

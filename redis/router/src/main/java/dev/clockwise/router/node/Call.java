@@ -72,6 +72,11 @@ public abstract class Call {
     /** There will be no reply. The frame is released after this. */
     protected abstract void failed(Failure failure);
 
+    /** Whether a reply counts as an error of its node. */
+    protected boolean isError(ByteBuf reply) {
+        return RedisProtocol.isError(reply);
+    }
+
     /** Whether nobody wants the answer any more, so that it need not be sent. */
     protected boolean isAbandoned() {
         return false;
@@ -136,7 +141,7 @@ public abstract class Call {
         frame.release();
         if (meter != null && kind != null) {
 
-            meter.answered(kind, RedisProtocol.isError(reply), reply.readableBytes());
+            meter.answered(kind, isError(reply), reply.readableBytes());
             if (blocksNanos() == 0) {
                 meter.took(nanoTime - begun);
             }

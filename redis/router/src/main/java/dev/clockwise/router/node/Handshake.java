@@ -49,6 +49,7 @@ public final class Handshake {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private @Nullable ConnectionId id;
     private String runId = UNKNOWN_RUN;
+    private boolean clusterNode;
 
     Handshake(NodeAddress address, ConnectionName name, Consumer<Call> channel) {
         this.address = address;
@@ -97,6 +98,7 @@ public final class Handshake {
 
     private void noteRun(String reply) {
         endIfBusy(reply);
+        clusterNode = reply.contains("_mode:cluster");
         Matcher line = RUN_ID.matcher(reply);
         runId = line.find() ? line.group(1) : runId;
     }
@@ -155,6 +157,11 @@ public final class Handshake {
     /** The version that the process has for this node now. */
     public long version() {
         return name.present();
+    }
+
+    /** Whether the server has reported that it belongs to a Redis Cluster. */
+    public boolean isClusterNode() {
+        return clusterNode;
     }
 
     /** The server has this id until it is restarted. */

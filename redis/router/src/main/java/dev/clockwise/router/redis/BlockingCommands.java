@@ -15,6 +15,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands such as BLPOP. Each waits at its node on a borrowed connection. Used in one event loop.
@@ -45,10 +47,17 @@ final class BlockingCommands {
     private final FleetLoop loop;
     private final Planner planner;
     private final ReplicatedWrites replicated;
+    private final @Nullable Redirects redirects;
     private final Consumer<Command> retry;
     private final Map<RedisClient, Wait> waits = new LinkedHashMap<>();
 
-    BlockingCommands(FleetLoop loop, Planner planner, ReplicatedWrites replicated, Consumer<Command> retry) {
+    BlockingCommands(
+            FleetLoop loop,
+            Planner planner,
+            ReplicatedWrites replicated,
+            @Nullable Redirects redirects,
+            Consumer<Command> retry) {
+        this.redirects = redirects;
         this.replicated = replicated;
         this.retry = retry;
         this.loop = loop;
@@ -67,7 +76,7 @@ final class BlockingCommands {
             command.pending.complete(Unpooled.EMPTY_BUFFER);
             return;
         }
-        Node node = planner.blockingNode(table, command.spec, command.request);
+        Node node = Redirects.node(command, table, planner.blockingNode(table, command.spec, command.request));
         List<byte[]> copied = replicated.keys(table, command.spec, command.request);
         long waited = command.attempts == 1 ? 0 : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - command.blockedAt);
         byte[][] sent = waited == 0 ? words : BlockTimeout.shortened(command.spec.name(), words, waited);
@@ -80,6 +89,7 @@ final class BlockingCommands {
         if (command.spec.name().equals("xread")) {
             StreamEnds.note(wait.connection, words, wait.keys);
         }
+        Redirects.ask(command, table, wait.connection);
         wait.connection.send(wait.countedAs(command.spec.kind()));
         if (session.hasInputEnded()) {
             inputEnded(command.client);
@@ -113,6 +123,9 @@ final class BlockingCommands {
     }
 
     void tableChanged(RoutingTable now) {
+        if (now.isCluster()) {
+            return; // its nodes redirect blocked commands
+        }
         Map<Endpoint, List<Wait>> moved = new LinkedHashMap<>();
         for (Wait wait : waits.values()) {
             Node node = wait.connection.node();
@@ -179,6 +192,7 @@ final class BlockingCommands {
         private final long version;
 
         private final long generation;
+        private final long sentAt = loop.nanoTime();
 
         /** Whether the node is asked to unblock it. */
         private boolean recalled;
@@ -202,6 +216,11 @@ final class BlockingCommands {
             this.keptBytes = 2L * frame.readableBytes();
         }
 
+        private boolean follows(Redirect redirect, long blockedNanos) {
+            return redirects != null
+                    && redirects.retry(command, redirect, connection.node(), blockedNanos, this::sendAgain);
+        }
+
         private void sendAgain() {
             Request request = RequestReader.request(ByteBufAllocator.DEFAULT, words);
             command.request = request;
@@ -222,11 +241,17 @@ final class BlockingCommands {
             // A late UNBLOCK must not hit the connection's next user.
             CompletableFuture<?> free =
                     unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
+            Redirect redirect = redirects == null ? null : Redirect.in(reply);
             if (recalled
                     && RedisProtocol.isError(reply)
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
                 reply.release();
                 CompletableFuture<?> unused = free.whenComplete((done, problem) -> sendAgain());
+            } else if (redirect != null) {
+                reply.release();
+                if (!follows(redirect, loop.nanoTime() - sentAt)) {
+                    command.pending.error(redirect.forClient());
+                }
             } else {
                 // A timeout has changed nothing, but it has read the keys.
                 boolean quorumReads = loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM;
@@ -244,6 +269,10 @@ final class BlockingCommands {
             if (failure.kind() == Failure.Kind.UNKNOWN) {
                 replicate.run();
                 super.failed(failure);
+                return;
+            }
+            Redirect redirect = Redirect.after(failure, false);
+            if (redirect != null && follows(redirect, 0)) {
                 return;
             }
             // It was not sent. Perhaps a move has fenced the node while the connection was opened.

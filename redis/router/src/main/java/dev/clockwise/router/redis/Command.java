@@ -36,6 +36,9 @@ final class Command {
     @Nullable
     Failure unsent;
 
+    /** The redirects of a blocking command or EXEC in a Redis Cluster. */
+    Redirects.@Nullable Trail trail;
+
     Command(RedisClient client, CommandSpec spec, Treatment treatment, Request request, PendingReply pending) {
         this.client = client;
         this.session = client.session();
@@ -61,6 +64,10 @@ final class Command {
 
     /** Sends a call for it on the shared connection to a node. */
     void send(Node node, Call call) {
-        session.send(client.to(node), call.countedAs(spec.kind()).markedIf(spec.isScript()));
+        if (client.slotCalls != null && treatment != Treatment.EVERY && treatment != Treatment.SCAN) {
+            client.slotCalls.send(this, node, call);
+        } else {
+            session.send(client.to(node), call.countedAs(spec.kind()).markedIf(spec.isScript()));
+        }
     }
 }

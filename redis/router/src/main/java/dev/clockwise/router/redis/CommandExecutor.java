@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MoveWaits;
@@ -46,6 +47,10 @@ final class CommandExecutor {
     final BlockingCommands blocking;
     final ReplicatedWrites replicated;
     final @Nullable NearReads near;
+
+    /** Null for plain servers. */
+    final @Nullable Redirects redirects;
+
     private final FleetLoop loop;
     private final Planner planner;
     private final Scripts scripts;
@@ -67,7 +72,9 @@ final class CommandExecutor {
                 loop, planner, new Replicator(loop, shared.replication(), shared.onNewerVersion()));
         NearCache cache = shared.nearCache();
         this.near = cache == null ? null : new NearReads(loop, planner, cache, this::resume);
-        this.blocking = new BlockingCommands(loop, planner, replicated, this::retry);
+        ClusterFeed cluster = loop.cluster();
+        this.redirects = cluster == null ? null : new Redirects(loop, cluster);
+        this.blocking = new BlockingCommands(loop, planner, replicated, redirects, this::retry);
         this.listing = new KeyListing(planner);
         this.hub = new SubscriptionHub(loop);
     }
@@ -245,7 +252,7 @@ final class CommandExecutor {
     }
 
     /** Plans a command again that was surely not carried out. The caller keeps its reference to the request. */
-    private void retry(Command command) {
+    void retry(Command command) {
         command.pending.removeGate();
         keep(command);
         resumeSoon(command.client);

@@ -25,6 +25,10 @@ final class KeyCounts {
     private KeyCounts() {}
 
     static void send(Command command, RoutingTable table, Plan plan) {
+        if (table.isCluster()) {
+            sendToCluster(command, plan);
+            return;
+        }
         int nodes = plan.parts().size();
         JoinedReply joined =
                 new JoinedReply(command.pending, replies -> join(command, table, plan, replies), 2 * nodes);
@@ -34,6 +38,29 @@ final class KeyCounts {
             command.session.send(command.client.to(part.node()), reserved);
             command.send(part.node(), joined.call(i, part.frame(), true));
         }
+    }
+
+    /** A cluster has no reserved keys. Its clients must take the router for a plain server. */
+    private static void sendToCluster(Command command, Plan plan) {
+        JoinedReply joined = new JoinedReply(
+                command.pending,
+                replies -> asPlain(command.client, ReplyJoins.join(command.spec, plan, replies, command.client)),
+                plan.parts().size());
+        for (int i = 0; i < plan.parts().size(); i++) {
+            command.send(
+                    plan.parts().get(i).node(),
+                    joined.call(i, plan.parts().get(i).frame(), true));
+        }
+    }
+
+    private static ByteBuf asPlain(RedisClient client, ByteBuf reply) {
+        if (!(ValueParser.parse(reply) instanceof Value.Text info)) {
+            return reply;
+        }
+        reply.release();
+        return client.writing(out -> out.text(info.toString()
+                .replace("_mode:cluster", "_mode:standalone")
+                .replace("cluster_enabled:1", "cluster_enabled:0")));
     }
 
     private static ByteBuf join(Command command, RoutingTable table, Plan plan, ByteBuf[] replies) {

@@ -103,7 +103,8 @@ final class KeyListing {
     private int firstNumber(RoutingTable table) {
         if (numbered != table.version()) {
             numbered = table.version();
-            String servers = table.topology().epoch() + " "
+            // The epoch of a cluster differs between routers, and would rise many times during a move.
+            String servers = (table.isCluster() ? 0 : table.topology().epoch()) + " "
                     + table.serving().stream().map(MovingKeys::server).toList();
             long digest = Revision.digest(InternalCommand.bytes(servers));
             firstNumber =
@@ -140,7 +141,8 @@ final class KeyListing {
     }
 
     private boolean isVisible(RoutingTable table, Node node, Value key) {
-        return key instanceof Value.Text text && planner.serves(table, node, text.bytes(), KeyPolicy.Use.READ);
+        return key instanceof Value.Text text
+                && (table.isCluster() || planner.serves(table, node, text.bytes(), KeyPolicy.Use.READ));
     }
 
     /** Draws a key at each node. If all that were drawn are hidden, it searches their nodes: nil must mean "no keys". */

@@ -21,6 +21,9 @@ public final class RedisClient implements ClientSession.Handler {
 
     /** Null without a near cache. */
     final NearReads.@Nullable Marks marks;
+    /** Null for plain servers. */
+    final @Nullable SlotCalls slotCalls;
+
     /** The name that the client gave itself; empty if none. */
     String name = "";
     /** The generation of the table when its last request was taken. A held one may leave later, but nothing follows it then. */
@@ -36,6 +39,8 @@ public final class RedisClient implements ClientSession.Handler {
         this.session = session;
         this.transaction = new Transaction(this, commands.planner, commands.executor);
         this.subscriptions = new Subscriptions(session);
+        Redirects redirects = commands.executor.redirects;
+        this.slotCalls = redirects == null ? null : new SlotCalls(this, commands.planner, redirects);
         this.marks = commands.executor.near == null ? null : commands.executor.near.newMarks();
     }
 
@@ -46,7 +51,11 @@ public final class RedisClient implements ClientSession.Handler {
 
     @Override
     public long heldBytes() {
-        return transaction.bytes() + commands.executor.bytes(this) + subscriptions.bytes() + name.length();
+        return transaction.bytes()
+                + commands.executor.bytes(this)
+                + subscriptions.bytes()
+                + name.length()
+                + (slotCalls == null ? 0 : slotCalls.bytes());
     }
 
     @Override

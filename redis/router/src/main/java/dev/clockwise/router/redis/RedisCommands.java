@@ -76,7 +76,7 @@ public final class RedisCommands {
         // A new version may reach the same server on another connection. There a request could overtake earlier ones.
         if (session.inFlight() > 0
                 && (client.servedBy != table.generation()
-                        || (spec != null && !queued && isServedAlone(spec, treatment))
+                        || (spec != null && !queued && isServedAlone(table, spec, treatment))
                         || (!smallRead && session.expectsLargeReplies()))) {
             return false;
         }
@@ -104,11 +104,13 @@ public final class RedisCommands {
     }
 
     /** Whether a command changes the connection, or goes another way than the commands before it. */
-    private static boolean isServedAlone(CommandSpec spec, Treatment treatment) {
+    private static boolean isServedAlone(RoutingTable table, CommandSpec spec, Treatment treatment) {
         return switch (treatment) {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
             case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
             case REFUSED -> spec.name().equals("wait");
+            case EVERY, SCAN -> table.isCluster(); // it would overtake a redirected command
+
             default -> false;
         };
     }

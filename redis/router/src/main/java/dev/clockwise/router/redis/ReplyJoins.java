@@ -7,6 +7,7 @@ import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -68,7 +69,9 @@ final class ReplyJoins {
             return error.retainedDuplicate();
         }
         String text = error.toString(error.readerIndex() + 1, error.readableBytes() - 3, StandardCharsets.UTF_8);
-        return client.writing(out -> out.error(text + "; " + done + " of " + replies.length + " nodes did their part"));
+        String parts = spec.treatment() == Treatment.SPLIT && client.slotCalls != null ? " slots" : " nodes";
+        return client.writing(
+                out -> out.error(text + "; " + done + " of " + replies.length + parts + " did their part"));
     }
 
     /** Whether something is done of which it matters where: to keys, or a script that each node is given. */

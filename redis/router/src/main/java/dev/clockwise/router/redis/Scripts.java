@@ -88,7 +88,7 @@ final class Scripts implements TableWatcher {
         } else if (!command.spec.name().startsWith("function|")) {
             return;
         }
-        for (Node node : table.joining()) {
+        for (Node node : table.isCluster() ? List.<Node>of() : table.joining()) {
             // The client's reply does not depend on a node that serves nothing yet.
             command.client
                     .to(node)
@@ -148,7 +148,7 @@ final class Scripts implements TableWatcher {
     }
 
     private boolean needsScripts(Node node) {
-        return present.isActive(node) || present.afterMove().isActive(node);
+        return present.uses(node);
     }
 
     private void carryUntilDone(RoutingTable before, Node node) {

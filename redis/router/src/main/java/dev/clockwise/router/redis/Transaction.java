@@ -14,13 +14,16 @@ import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.Redirect;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -168,11 +171,16 @@ final class Transaction {
             return;
         }
         NodeConnection to = connected(at);
-        remember(at, command);
+        remember(table, at, command);
         watching = true;
         version = table.version();
         client.session().awaitReplies();
         Call call = new RelayedCall(command.pending, command.request.frame().retainedDuplicate(), false) {
+            @Override
+            protected void answered(ByteBuf reply) {
+                super.answered(executor.redirects == null ? reply : watched(executor.redirects, to, reply));
+            }
+
             @Override
             protected void failed(Failure failure) {
                 to.abort(); // EXEC must not be done without it
@@ -182,13 +190,30 @@ final class Transaction {
         client.session().send(to, call.countedAs(CommandKind.KEYLESS));
     }
 
+    /** A WATCH that a cluster redirects counts as touched, so the client tries its transaction again. */
+    private ByteBuf watched(Redirects redirects, NodeConnection to, ByteBuf reply) {
+        Redirect redirect = Redirect.in(reply);
+        if (redirect == null) {
+            return reply;
+        }
+        Node unused = redirects.learn(redirect, to.node());
+        moved = true;
+        node = null;
+        unpin();
+        if (redirect.kind() == Redirect.Kind.DOWN) {
+            return reply;
+        }
+        reply.release();
+        return client.writing(out -> out.simple("OK"));
+    }
+
     /** A command between MULTI and EXEC. */
     private void queue(Command command, RoutingTable table) {
         requireAllowed(command.spec, command.request);
         Node at = nodeWith(table, command);
         List<byte[]> copied = executor.replicated.keys(table, command.spec, command.request);
         int known = keys.size();
-        remember(at, command);
+        remember(table, at, command);
         boolean writes = command.spec.kind() != CommandKind.READ && command.spec.kind() != CommandKind.KEYLESS;
         if (writes || !copied.isEmpty()) {
             written.addAll(keys.subList(known, keys.size()));
@@ -226,12 +251,18 @@ final class Transaction {
 
     /** The same with the keys of one more command. */
     private @Nullable Node nodeWith(RoutingTable table, Command command) {
+        if (table.isCluster() && !keys.isEmpty() && !Planner.isAnywhere(table, command.spec)) {
+            planner.requireSlotOf(keys.get(0), command.spec, command.request);
+        }
         Node before = node(table);
         return moved ? null : planner.transactionNode(table, command.spec, command.request, before);
     }
 
-    private void remember(@Nullable Node at, Command command) {
+    private void remember(RoutingTable table, @Nullable Node at, Command command) {
         node = at;
+        if (Planner.isAnywhere(table, command.spec)) {
+            return;
+        }
         for (byte[] key : planner.keysOf(command.spec, command.request)) {
             keys.add(key);
             bytes += key.length + OVERHEAD;
@@ -263,12 +294,12 @@ final class Transaction {
                 command.pending.error("EXECABORT Transaction discarded because its keys are no longer at one node:"
                         + " nothing was done; give them the same hash tag");
             } else if (at != null) {
-                send(connected(at), command.pending, table);
+                send(connected(Redirects.node(command, table, at)), command, table);
             } else if (queued.isEmpty()) {
                 command.answer(out -> out.array(0));
             } else {
                 Planner.awaitSwitch(table);
-                send(connected(planner.anyNode()), command.pending, table);
+                send(connected(planner.anyNode()), command, table);
             }
         } catch (RefusedException refused) {
             command.pending.error(DISCARDED + " " + refused.error());
@@ -277,18 +308,22 @@ final class Transaction {
     }
 
     /** Sends all from MULTI to EXEC. */
-    private void send(NodeConnection to, PendingReply pending, RoutingTable table) {
+    private void send(NodeConnection to, Command last, RoutingTable table) {
         List<Queued> commands = queued;
         Exec exec = new Exec(
                 to,
-                pending,
-                executor.replicated.after(client, pending, table, to, written),
+                last,
+                executor.replicated.after(client, last.pending, table, to, written),
                 !switched,
                 commands.stream().anyMatch(each -> each.spec().isScript()));
+        if (executor.redirects != null && !watching) {
+            exec.again = restoring(last);
+        }
         pinned = null;
         reset();
         client.session().memory().count(); // from here on the connection holds the commands
         client.session().awaitReplies();
+        Redirects.ask(last, table, to);
         exec.sendBefore(InternalCommand.frame("MULTI"), CommandKind.KEYLESS);
         for (int i = 0; i < commands.size(); i++) {
             Queued command = commands.get(i);
@@ -302,9 +337,30 @@ final class Transaction {
         client.session().send(to, exec.countedAs(CommandKind.KEYLESS));
     }
 
+    /** What opens this transaction again as it is now, and lets its EXEC be planned again. */
+    private Runnable restoring(Command exec) {
+        List<Queued> commands = queued;
+        List<byte[]> named = keys;
+        List<byte[]> changed = written;
+        long size = bytes;
+        return () -> {
+            if (!exec.pending.isDropped()) {
+                open = true;
+                queued = commands;
+                keys = named;
+                written = changed;
+                bytes = size;
+                exec.request = RequestReader.request(ByteBufAllocator.DEFAULT, InternalCommand.bytes("EXEC"));
+                executor.retry(exec);
+                exec.request.release();
+            }
+        };
+    }
+
     /** An EXEC on its way. Its reply gives the connection back. */
     private final class Exec extends RelayedCall {
         private final NodeConnection to;
+        private final Command command;
         private final PendingReply pending;
         private final Runnable replicate;
         private final boolean reusable;
@@ -321,10 +377,14 @@ final class Transaction {
         /** Whether the node has accepted MULTI. Else it has taken each command by itself. */
         private boolean begun;
 
-        Exec(NodeConnection to, PendingReply pending, Runnable replicate, boolean reusable, boolean scripted) {
-            super(pending, InternalCommand.frame("EXEC"), false);
+        /** Sends the transaction again after a redirect; null if it was watched, or without a cluster. */
+        private @Nullable Runnable again;
+
+        Exec(NodeConnection to, Command command, Runnable replicate, boolean reusable, boolean scripted) {
+            super(command.pending, InternalCommand.frame("EXEC"), false);
             this.to = to;
-            this.pending = pending;
+            this.command = command;
+            this.pending = command.pending;
             this.replicate = replicate;
             this.reusable = reusable;
             this.scripted = scripted;
@@ -363,6 +423,8 @@ final class Transaction {
                 reply.release();
                 pending.error(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
                         + "), so the commands may have been done one by one: allow MULTI there");
+            } else if (executor.redirects != null && isRedirected(executor.redirects, reply)) {
+                reply.release();
             } else if (!cause.isEmpty()
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
                 reply.release();
@@ -375,11 +437,35 @@ final class Transaction {
             }
         }
 
+        /** Handles the reply if a cluster has redirected EXEC or a command before it. Then nothing was done. */
+        private boolean isRedirected(Redirects redirects, ByteBuf reply) {
+            Redirect redirect = cause.isEmpty() ? Redirect.in(reply) : Redirect.in(cause);
+            if (redirect == null || !RedisProtocol.isError(reply)) {
+                return false;
+            }
+            if (again == null && redirect.kind() != Redirect.Kind.DOWN) {
+                Node unused = redirects.learn(redirect, to.node());
+                command.answer(RespWriter::nothingOfArray);
+            } else if (!follows(redirect)) {
+                pending.error(DISCARDED + " " + redirect.forClient());
+            }
+            return true;
+        }
+
+        private boolean follows(@Nullable Redirect redirect) {
+            return redirect != null
+                    && again != null
+                    && executor.redirects != null
+                    && executor.redirects.retry(command, redirect, to.node(), 0, again);
+        }
+
         @Override
         protected void failed(Failure failure) {
             to.abort();
             if (failure.kind() == Failure.Kind.UNKNOWN) {
                 replicate.run();
+            } else if (follows(Redirect.after(failure, false))) {
+                return;
             }
             note(failure.error());
             pending.error(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + cause);

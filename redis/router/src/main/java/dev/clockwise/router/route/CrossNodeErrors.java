@@ -9,6 +9,8 @@ import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -23,11 +25,7 @@ final class CrossNodeErrors {
     /** For the keys of one command, with the node of each. */
     static RefusedException inCommand(
             RoutingTable table, CommandSpec spec, Request request, KeyPositions keys, List<Node> nodes) {
-        String where = IntStream.range(0, Math.min(SHOWN_KEYS, keys.size()))
-                .mapToObj(i ->
-                        shown(request, keys.argument(i)) + " at " + nodes.get(i).id())
-                .collect(Collectors.joining(
-                        ", ", "", keys.size() > SHOWN_KEYS ? " and " + (keys.size() - SHOWN_KEYS) + " more" : ""));
+        String where = listed(request, keys, i -> " at " + nodes.get(i).id());
         String what = nodes.stream().distinct().count() == 1
                 ? "are at one node by chance only (" + where + "), and the next topology may part them"
                 : "live at several nodes (" + where + ")";
@@ -39,6 +37,26 @@ final class CrossNodeErrors {
     static RefusedException inTransaction(RoutingTable table, CommandSpec spec, Node pinned, Node other) {
         return new RefusedException("CROSSNODE a transaction has one node, " + pinned.id() + ", and a key of '"
                 + spec.name() + "' lives at " + other.id() + ": " + remedy(table));
+    }
+
+    /** For the keys of one command in a Redis Cluster, with the slot of each. */
+    static RefusedException inSlots(CommandSpec spec, Request request, KeyPositions keys, IntUnaryOperator slot) {
+        return new RefusedException("CROSSSLOT keys of '" + spec.name() + "' are in several slots ("
+                + listed(request, keys, i -> " in " + slot.applyAsInt(i))
+                + "): give them the same {tag}, or send a command for each");
+    }
+
+    /** For a command whose keys are not in the slot of its transaction. */
+    static RefusedException inTransaction(CommandSpec spec, int pinned, int other) {
+        return new RefusedException("CROSSSLOT a transaction has one slot, " + pinned + ", and a key of '" + spec.name()
+                + "' is in " + other + ": give them the same {tag}");
+    }
+
+    private static String listed(Request request, KeyPositions keys, IntFunction<String> place) {
+        return IntStream.range(0, Math.min(SHOWN_KEYS, keys.size()))
+                .mapToObj(i -> shown(request, keys.argument(i)) + place.apply(i))
+                .collect(Collectors.joining(
+                        ", ", "", keys.size() > SHOWN_KEYS ? " and " + (keys.size() - SHOWN_KEYS) + " more" : ""));
     }
 
     /** What brings keys together. */

@@ -2,6 +2,7 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.hash.HashedPart;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -85,8 +86,8 @@ public final class Planner {
                 isCopied(table, spec) || spec.kind() != CommandKind.READ ? KeyPolicy.Use.WRITE : KeyPolicy.Use.READ);
         if (spec.treatment() != Treatment.SPLIT) {
             requireTogether(table, spec, request, routes, rule);
-        } else if (!areAtOneNode(routes)) {
-            return cut(spec, request, routes);
+        } else if (table.isCluster() ? !areInOneSlot(request) : !areAtOneNode(routes)) {
+            return cut(table, spec, request, routes);
         }
         Node node = routes.isEmpty() ? anyNode() : routes.get(0).node();
         return new Plan(List.of(whole(node, request, routes)), Gather.NONE, UNCUT);
@@ -116,16 +117,54 @@ public final class Planner {
      */
     public @Nullable Node transactionNode(
             RoutingTable table, CommandSpec spec, Request request, @Nullable Node pinned) {
+        if (isAnywhere(table, spec)) {
+            return pinned;
+        }
         List<Route.To> routes = routes(table, spec, request, KeyPolicy.Use.STAY);
         if (routes.isEmpty()) {
             return pinned;
         }
         requireTogether(table, spec, request, routes, MultiKeyRule.SAME_NODE);
         Node node = routes.get(0).node();
-        if (pinned != null && !pinned.id().equals(node.id())) {
+        if (pinned != null && !table.isCluster() && !pinned.id().equals(node.id())) {
             throw CrossNodeErrors.inTransaction(table, spec, pinned, node);
         }
         return node;
+    }
+
+    /** Whether any node can carry out a command that names a channel. A cluster passes each message to all its nodes. */
+    public static boolean isAnywhere(RoutingTable table, CommandSpec spec) {
+        return table.isCluster() && spec.name().equals("publish");
+    }
+
+    /** Refuses a command of a transaction whose keys are not in the slot of its first key. Only a cluster needs that. */
+    public void requireSlotOf(byte[] first, CommandSpec spec, Request request) {
+        findKeys(spec, request);
+        if (keys.size() > 0 && slot(request, 0) != slot(first)) {
+            throw CrossNodeErrors.inTransaction(spec, slot(first), slot(request, 0));
+        }
+    }
+
+    /** The slot of a key in a Redis Cluster. */
+    public static int slot(byte[] key) {
+        return slot(key, key.length);
+    }
+
+    private static int slot(byte[] key, int length) {
+        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, length);
+    }
+
+    private int slot(Request request, int key) {
+        return slot(key(request, keys.argument(key)), request.length(keys.argument(key)));
+    }
+
+    private boolean areInOneSlot(Request request) {
+        for (int i = 1; i < keys.size(); i++) {
+            if (slot(request, i) != slot(request, 0)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The node for all keys of a transaction, after the table has changed; null if they are no longer together. */
@@ -279,7 +318,11 @@ public final class Planner {
 
     private void requireTogether(
             RoutingTable table, CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule by) {
-        if (routes.size() > 1
+        if (table.isCluster()) {
+            if (routes.size() > 1 && !areInOneSlot(request)) {
+                throw CrossNodeErrors.inSlots(spec, request, keys, key -> slot(request, key));
+            }
+        } else if (routes.size() > 1
                 && !(areAtOneNode(routes) && (by == MultiKeyRule.SAME_NODE || haveOneTag(table, request)))) {
             throw CrossNodeErrors.inCommand(
                     table,
@@ -313,12 +356,16 @@ public final class Planner {
         return Arrays.copyOfRange(key, part.offset(), part.offset() + part.length());
     }
 
-    /** For each node, the same command with only the keys that it serves. */
-    private Plan cut(CommandSpec spec, Request request, List<Route.To> routes) {
-        Map<String, List<Integer>> keysOfNode = new LinkedHashMap<>();
+    /** For each node, the same command with only the keys that it serves. A cluster needs one for each slot. */
+    private Plan cut(RoutingTable table, CommandSpec spec, Request request, List<Route.To> routes) {
+        Map<Object, List<Integer>> keysOfNode = new LinkedHashMap<>();
         for (int key = 0; key < routes.size(); key++) {
             keysOfNode
-                    .computeIfAbsent(routes.get(key).node().id(), id -> new ArrayList<>())
+                    .computeIfAbsent(
+                            table.isCluster()
+                                    ? slot(request, key)
+                                    : routes.get(key).node().id(),
+                            id -> new ArrayList<>())
                     .add(key);
         }
         List<Plan.Part> parts = new ArrayList<>();

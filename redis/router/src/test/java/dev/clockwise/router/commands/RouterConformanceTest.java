@@ -64,9 +64,22 @@ class RouterConformanceTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         redis = RedisServer.start();
-        fleet = TestFleet.ofServers(folder, 4);
+        fleet = fleet(folder);
         direct = new TestClient(redis.port());
         routed = fleet.talk();
+    }
+
+    TestFleet fleet(Path folder) throws Exception {
+        return TestFleet.ofServers(folder, 4);
+    }
+
+    /** How a reply begins that refuses keys which are apart. */
+    String refusal() {
+        return "-CROSSNODE";
+    }
+
+    int cases() {
+        return CASES;
     }
 
     @AfterAll
@@ -85,7 +98,7 @@ class RouterConformanceTest {
                 int resp = version;
                 Property.checkSequence(
                         family + " in RESP" + version + (together ? ", keys together" : ""),
-                        CASES,
+                        cases(),
                         random -> lines(family, together, random),
                         lines -> compare(lines, resp, together));
             }
@@ -115,7 +128,7 @@ class RouterConformanceTest {
                     continue;
                 }
                 String actual = routed.ask(line);
-                if (actual.startsWith("-CROSSNODE") && !(together && hasOneTag(line))) {
+                if (actual.startsWith(refusal()) && !(together && hasOneTag(line))) {
                     undo(line);
                 } else {
                     assertThat(actual).as(line).isEqualTo(expected);

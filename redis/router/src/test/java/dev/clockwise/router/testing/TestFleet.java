@@ -6,6 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
@@ -83,6 +84,19 @@ public class TestFleet implements AutoCloseable, FleetEvents {
                 new TestListener(openSource(), options.apply(options(replyTimeout)), STAND_IN_LIFE, near);
         closeLater(listener::close);
         attach(listener.router(), listener.port());
+    }
+
+    private TestFleet(Path folder, ClusterSource cluster, @Nullable NearCacheOptions near) throws IOException {
+        this(folder, cluster.current().topology());
+        closeLater(cluster::close);
+        TestListener listener = new TestListener(cluster, options(Duration.ofSeconds(20)), STAND_IN_LIFE, near);
+        closeLater(listener::close);
+        attach(listener.router(), listener.port());
+    }
+
+    /** A listener in front of the Redis Cluster of this name. */
+    public static TestFleet ofCluster(Path folder, String name, @Nullable NearCacheOptions near) throws IOException {
+        return new TestFleet(folder, ClusterSource.open(name), near);
     }
 
     protected final StoreSource openSource() {

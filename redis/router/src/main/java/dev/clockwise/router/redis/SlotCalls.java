@@ -1,0 +1,252 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Attempt;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.Redirect;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's calls on keys in a Redis Cluster. It follows their redirects, and keeps their order for each key. Used in the
+ * client's event loop.
+ *
+ * <ol>
+ *   <li>After a redirect, no more of the client's requests are served until all earlier ones have their replies.
+ *   <li>When nothing is in flight, the redirected calls are sent again in their order. Those of one slot go to one node.
+ *   <li>A call is not sent again if a later one on one of its keys may have been carried out, unless both only read.
+ * </ol>
+ */
+final class SlotCalls {
+
+    private static final int NO_SLOT = -1;
+
+    private final RedisClient client;
+    private final Planner planner;
+    private final Redirects redirects;
+    private List<SlotCall> parked = new ArrayList<>(0);
+    private long parkedBytes;
+    private long numbered;
+    private int inFlight;
+    private boolean scheduled;
+
+    SlotCalls(RedisClient client, Planner planner, Redirects redirects) {
+        this.client = client;
+        this.planner = planner;
+        this.redirects = redirects;
+    }
+
+    /** Sends a call whose keys are in one slot. */
+    void send(Command command, Node node, Call call) {
+        send(new SlotCall(command, call, ++numbered, node, null, false));
+    }
+
+    private void send(SlotCall attempt) {
+        NodeConnection connection = client.to(attempt.node);
+        inFlight++;
+        if (attempt.asking) {
+            Redirects.send(connection, "ASKING");
+        }
+        client.session()
+                .send(
+                        connection,
+                        attempt.countedAs(attempt.command.spec.kind()).markedIf(attempt.command.spec.isScript()));
+        if (attempt.asking && attempt.hasEnded()) {
+            Redirects.send(connection, "PING"); // else ASKING would count for another client's command
+        }
+    }
+
+    /** How much memory the calls take that wait for another attempt. */
+    long bytes() {
+        return parkedBytes;
+    }
+
+    private final class SlotCall extends Attempt {
+        final Command command;
+        final long number;
+        final Node node;
+        final boolean asking;
+        Redirects.@Nullable Trail trail;
+        boolean overtaken;
+
+        /** Known after {@link #readKeys}. */
+        Set<ByteBuffer> keys = Set.of();
+
+        int slot = NO_SLOT;
+
+        SlotCall(Command command, Call call, long number, Node node, Redirects.@Nullable Trail trail, boolean asking) {
+            super(call);
+            this.command = command;
+            this.number = number;
+            this.node = node;
+            this.trail = trail;
+            this.asking = asking;
+        }
+
+        @Override
+        protected void answered(ByteBuf reply) {
+            inFlight--;
+            Redirect redirect = Redirect.in(reply);
+            if (redirect == null) {
+                overtake();
+                finish(reply);
+            } else {
+                reply.release();
+                if (!park(redirect)) {
+                    giveUp(redirect);
+                }
+            }
+            resendWhenDue();
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            inFlight--;
+            Redirect redirect = Redirect.after(failure, onlyReads());
+            if (redirect == null || !park(redirect)) {
+                if (failure.kind() == Failure.Kind.UNKNOWN) {
+                    overtake();
+                }
+                finish(failure);
+            }
+            resendWhenDue();
+        }
+
+        @Override
+        protected boolean isError(ByteBuf reply) {
+            if (!super.isError(reply)) {
+                return false;
+            }
+            Redirect redirect = Redirect.in(reply);
+            return redirect == null || redirect.kind() == Redirect.Kind.DOWN;
+        }
+
+        @Override
+        protected boolean isAbandoned() {
+            return !asking && super.isAbandoned();
+        }
+
+        private boolean park(Redirect redirect) {
+            trail = redirects.follow(trail, redirect, node);
+            if (trail == null || command.pending.isDropped()) {
+                return false;
+            }
+            readKeys();
+            parked.add(this);
+            parkedBytes += Pieces.weight(bytes());
+            client.session().awaitReplies();
+            return true;
+        }
+
+        /** This call may have been carried out, so earlier ones on its keys must not follow it. */
+        private void overtake() {
+            if (parked.isEmpty()) {
+                return;
+            }
+            readKeys();
+            for (SlotCall earlier : parked) {
+                earlier.overtaken |= earlier.slot == slot
+                        && earlier.number < number
+                        && !(earlier.onlyReads() && onlyReads())
+                        && !Collections.disjoint(earlier.keys, keys);
+            }
+        }
+
+        private void readKeys() {
+            Request request = Objects.requireNonNull(new RequestReader(Limits.DEFAULT).read(bytes().duplicate()));
+            keys = new HashSet<>();
+            for (byte[] key : planner.knownKeysOf(command.spec, request)) {
+                keys.add(ByteBuffer.wrap(key));
+                slot = slot == NO_SLOT ? Planner.slot(key) : slot;
+            }
+            request.release();
+        }
+
+        Redirects.Trail trail() {
+            return Objects.requireNonNull(trail);
+        }
+
+        Node owner(RoutingTable table) {
+            return keys.isEmpty()
+                    ? planner.anyNode()
+                    : Planner.ownerOf(table, keys.iterator().next().array());
+        }
+
+        void giveUp(Redirect redirect) {
+            finish(client.session().error(redirect.forClient()));
+        }
+    }
+
+    private void resendWhenDue() {
+        if (inFlight == 0 && !parked.isEmpty() && !scheduled) {
+            scheduled = true;
+            long pause = parked.stream()
+                    .mapToLong(each -> each.trail().pauseNanos())
+                    .max()
+                    .orElse(0);
+            client.session().loop().after(pause, this::resend);
+        }
+    }
+
+    private void resend() {
+        scheduled = false;
+        if (inFlight > 0) {
+            return;
+        }
+        ClientSession session = client.session();
+        RoutingTable table = session.loop().table();
+        List<SlotCall> calls = parked;
+        parked = new ArrayList<>(0);
+        parkedBytes = 0;
+        calls.sort(Comparator.comparingLong(each -> each.number));
+        Map<Integer, Way> ways = new HashMap<>();
+        for (SlotCall call : calls) {
+            ways.merge(call.slot, Way.of(call.trail(), table), Way::then);
+        }
+        for (SlotCall call : calls) {
+            Way way = Objects.requireNonNull(ways.get(call.slot));
+            if (call.overtaken
+                    || call.command.pending.isDropped()
+                    || session.loop().isClosed()) {
+                call.giveUp(call.trail().last());
+            } else {
+                Node node = way.node() == null ? call.owner(table) : way.node();
+                send(new SlotCall(call.command, call.call(), call.number, node, call.trail, way.asking()));
+            }
+        }
+        session.memory().count();
+    }
+
+    /** Where the calls of one slot go. Without a node they go to its owner. */
+    private record Way(@Nullable Node node, boolean asking) {
+
+        static Way of(Redirects.Trail trail, RoutingTable table) {
+            Node target = trail.target(table);
+            return new Way(target, target != null && trail.asks());
+        }
+
+        /** The last redirect decides. But only a call that got ASK itself may use it: its key could still be at the source. */
+        Way then(Way later) {
+            return later.asking && !equals(later) ? new Way(null, false) : later;
+        }
+    }
+}

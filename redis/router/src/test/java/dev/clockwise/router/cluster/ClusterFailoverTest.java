@@ -1,0 +1,162 @@
+package dev.clockwise.router.cluster;
+
+import static dev.clockwise.router.cluster.Slots.ask;
+import static dev.clockwise.router.cluster.Slots.number;
+import static dev.clockwise.router.cluster.Slots.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cluster replaces a primary. The key {@code b} and the tag <code>{b}</code> are in a slot of that primary. */
+@Tag("long")
+class ClusterFailoverTest {
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private LocalCluster cluster;
+    private LocalRedis primary;
+    private LocalRedis replica;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = LocalCluster.start(3, 1, "--cluster-node-timeout", "1500");
+        primary = cluster.primaries().get(0);
+        replica = cluster.replicas().get(0);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private static String read(TestClient from) throws IOException {
+        return new String(from.read(), StandardCharsets.UTF_8);
+    }
+
+    private void signal(String name) throws Exception {
+        assertThat(new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "kill -" + name + " " + primary.process().pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    /** The cluster replicates asynchronously. So only what the replica has is promised. */
+    private void awaitReplica() throws IOException {
+        long written = number(primary, "INFO replication", "master_repl_offset:");
+        until(() -> number(replica, "INFO replication", "master_repl_offset:") >= written);
+    }
+
+    /** Each reply must be the next number. */
+    private static void count(TestFleet fleet, AtomicLong counted, AtomicBoolean done) {
+        try (TestClient talk = fleet.talk()) {
+            while (!done.get()) {
+                talk.send("INCR b\r\n".repeat(10).getBytes(StandardCharsets.UTF_8));
+                for (int i = 0; i < 10; i++) {
+                    assertThat(read(talk)).isEqualTo(":" + counted.incrementAndGet() + "\r\n");
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aPlannedFailoverFailsNoCommand() throws Exception {
+        try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
+                TestClient blocked = fleet.talk();
+                TestClient subscriber = fleet.talk();
+                TestClient client = fleet.talk()) {
+            AtomicLong counted = new AtomicLong();
+            AtomicBoolean done = new AtomicBoolean();
+            CompletableFuture<Void> counter =
+                    CompletableFuture.runAsync(() -> count(fleet, counted, done), task -> new Thread(task).start());
+            subscriber.ask("SUBSCRIBE b");
+            blocked.send("BLPOP", "{b}jobs", "0");
+            until(() -> number(primary, "INFO clients", "blocked_clients:") == 1 && counted.get() > 0);
+
+            assertThat(ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK\r\n");
+            until(() -> fleet.owner("b").endsWith(":" + replica.port()));
+            long atSwitch = counted.get();
+            until(() -> counted.get() > atSwitch + 100 || counter.isDone());
+            done.set(true);
+            counter.join();
+
+            assertThat(ask(replica, "GET b")).endsWith("\n" + counted + "\r\n");
+            client.ask("RPUSH {b}jobs job");
+            assertThat(read(blocked)).endsWith("job\r\n");
+            client.ask("PUBLISH b news");
+            assertThat(read(subscriber)).endsWith("news\r\n");
+        }
+    }
+
+    @Test
+    void afterACrashCommandsFailByNameOrWait(@TempDir Path other) throws Exception {
+        try (TestFleet failing = TestFleet.ofCluster(folder, cluster.name(), null);
+                TestFleet waiting = TestFleet.ofCluster(other, cluster.name() + "?wait=60s", null);
+                TestClient hasty = failing.talk();
+                TestClient patient = waiting.talk();
+                TestClient transaction = waiting.talk();
+                TestClient blocked = waiting.talk()) {
+            assertThat(patient.ask("INCR b")).isEqualTo(":1\r\n");
+            awaitReplica();
+            primary.close();
+            until(() -> hasty.ask("GET b").startsWith("-NODEDOWN"));
+
+            patient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
+            until(() -> waiting.router().fleet().statuses().stream()
+                    .anyMatch(status -> !status.why().isEmpty()));
+            patient.send("INCR b\r\nMGET b a\r\nINCR b\r\n".getBytes(StandardCharsets.UTF_8));
+            transaction.send("MULTI\r\nRPUSH {b}jobs job\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
+            blocked.send("BLPOP", "{b}jobs", "0");
+
+            assertThat(read(patient) + read(patient) + read(patient) + read(patient))
+                    .isEqualTo("$1\r\n1\r\n:2\r\n*2\r\n$1\r\n2\r\n$-1\r\n:3\r\n");
+            assertThat(read(transaction) + read(transaction) + read(transaction))
+                    .endsWith("*1\r\n:1\r\n");
+            assertThat(read(blocked)).endsWith("job\r\n");
+            until(() -> hasty.ask("GET b").equals("$1\r\n3\r\n"));
+        }
+    }
+
+    @Test
+    void aFrozenPrimaryIsNotBelievedWhenItWakes() throws Exception {
+        try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
+                TestClient client = fleet.talk();
+                TestClient blocked = fleet.talk()) {
+            assertThat(client.ask("INCR b")).isEqualTo(":1\r\n");
+            blocked.send("BLPOP", "{b}jobs", "0");
+            until(() -> number(primary, "INFO clients", "blocked_clients:") == 1);
+            awaitReplica();
+
+            signal("STOP");
+            client.send("INCR", "b");
+            until(() -> fleet.owner("b").endsWith(":" + replica.port()));
+            signal("CONT");
+
+            assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN").contains("the cluster is replacing it");
+            assertThat(read(blocked)).startsWith("-OUTCOMEUNKNOWN");
+            until(() -> ask(primary, "ROLE").contains("slave")
+                    && client.ask("GET b").startsWith("$"));
+            assertThat(client.ask("INCR b")).isEqualTo(":2\r\n");
+        }
+    }
+}

@@ -1,0 +1,349 @@
+package dev.clockwise.router.cluster;
+
+import static dev.clockwise.router.cluster.Slots.ask;
+import static dev.clockwise.router.cluster.Slots.number;
+import static dev.clockwise.router.cluster.Slots.until;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.Router;
+import dev.clockwise.router.hot.NearCache;
+import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that know nothing of clusters, through the router, while slots move. Each test has its own slot. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+class ClusterRoutingTest {
+
+    private static final String OK = "+OK\r\n";
+    private static final String QUEUED = "+QUEUED\r\n";
+
+    private LocalCluster cluster;
+    private TestFleet fleet;
+    private TestClient client;
+    private LocalRedis source;
+    private LocalRedis target;
+    private Slots slot;
+    private int tags;
+
+    /** A hash tag whose slot the source owns. */
+    private String tag = "";
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        cluster = LocalCluster.start(3, 0, "--cluster-node-timeout", "60000", "--notify-keyspace-events", "E$");
+        source = cluster.primaries().get(0);
+        target = cluster.primaries().get(1);
+        fleet = TestFleet.ofCluster(folder, cluster.name(), NearCacheOptions.DEFAULT);
+    }
+
+    @AfterAll
+    void stop() {
+        fleet.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        do {
+            tag = "{t" + tags++ + "}";
+        } while (Planner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
+        slot = new Slots(tag, source, target);
+        client = fleet.talk();
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        client.close();
+    }
+
+    private static String bulk(String text) {
+        return "$" + text.length() + "\r\n" + text + "\r\n";
+    }
+
+    private static String read(TestClient from) throws IOException {
+        return new String(from.read(), StandardCharsets.UTF_8);
+    }
+
+    /** Sends lines in one write. {@code #} stands for the tag. */
+    private void send(TestClient to, String... lines) throws IOException {
+        to.send((String.join("\r\n", lines).replace("#", tag) + "\r\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private List<String> pipeline(String... lines) throws IOException {
+        send(client, lines);
+        List<String> replies = new ArrayList<>();
+        while (replies.size() < lines.length) {
+            replies.add(read(client));
+        }
+        return replies;
+    }
+
+    private void awaitOwner(LocalRedis server) {
+        until(() -> fleet.owner(tag).endsWith(":" + server.port()));
+    }
+
+    @Test
+    void sixCommandsTakeAnyKeys() throws IOException {
+        String keys = IntStream.range(0, 200).mapToObj(i -> "any" + i).collect(Collectors.joining(" "));
+        assertThat(client.ask("MSET " + keys.replaceAll("any(\\d+)", "$0 $1"))).isEqualTo(OK);
+        assertThat(client.ask("MGET " + keys))
+                .isEqualTo(IntStream.range(0, 200)
+                        .mapToObj(i -> bulk("" + i))
+                        .collect(Collectors.joining("", "*200\r\n", "")));
+        assertThat(client.ask("KEYS any*")).startsWith("*200\r\n");
+        assertThat(pipeline("EXISTS " + keys, "TOUCH " + keys, "UNLINK any0 any1", "DEL " + keys))
+                .containsExactly(":200\r\n", ":200\r\n", ":2\r\n", ":198\r\n");
+    }
+
+    @Test
+    void keysOfTwoSlotsAreRefusedByNameEvenAtOneNode() throws IOException {
+        assertThat(fleet.owner("b")).isEqualTo(fleet.owner("f"));
+        assertThat(client.ask("RENAME b f"))
+                .startsWith("-CROSSSLOT keys of 'rename' are in several slots (b in 3300, f in 3168)");
+        List<String> replies = pipeline("MULTI", "SET b 1", "PUBLISH a x", "SET f 1", "EXEC", "EXISTS b f");
+        assertThat(replies.subList(0, 3)).containsExactly(OK, QUEUED, QUEUED);
+        assertThat(replies.get(3))
+                .startsWith("-CROSSSLOT a transaction has one slot, 3300, and a key of 'set' is in 3168");
+        assertThat(replies.get(4)).startsWith("-EXECABORT");
+        assertThat(replies.get(5)).isEqualTo(":0\r\n");
+    }
+
+    @Test
+    void clientsSeeAPlainServer() throws IOException {
+        assertThat(client.ask("INFO")).contains("_mode:standalone", "cluster_enabled:0");
+        assertThat(client.ask("CLUSTER SLOTS")).startsWith("-ERR");
+    }
+
+    @Test
+    void aPlainTopologyOfClusterNodesNamesTheRightForm(@TempDir Path folder) throws IOException {
+        try (TestFleet plain = TestFleet.of(folder, List.of(source.port()));
+                TestClient talk = plain.talk()) {
+            assertThat(talk.ask("GET k")).startsWith("-NODEDOWN").contains("use cluster://127.0.0.1:" + source.port());
+        }
+    }
+
+    @Test
+    void aPlainServerIsNoCluster() throws Exception {
+        try (RedisServer plain = RedisServer.start()) {
+            assertThatThrownBy(() -> ClusterSource.open("cluster://127.0.0.1:" + plain.port()))
+                    .hasMessageContaining("is a plain server");
+        }
+    }
+
+    @Test
+    void aProgramFindsTheClusterBehindADeadSeed() throws Exception {
+        RedisServer gone = RedisServer.start();
+        gone.close();
+        try (ClusterSource read =
+                        ClusterSource.open("cluster://127.0.0.1:" + gone.port() + ",127.0.0.1:" + target.port());
+                Router router = Router.connect(read)) {
+            assertThat(router.add((tag + "n").getBytes(StandardCharsets.UTF_8), 3)
+                            .join())
+                    .isEqualTo(3);
+        }
+    }
+
+    @Test
+    void anOpenSlotIsServedByBothNodes() throws IOException {
+        pipeline("SET #stays 1", "SET #goes 2", "HSET #hash f v");
+        slot.open().migrate(tag + "goes").migrate(tag + "hash");
+        assertThat(pipeline(
+                        "INCR #goes",
+                        "INCR #stays",
+                        "INCR #new",
+                        "MGET #goes a",
+                        "EVAL \"return redis.call('incr', KEYS[1])\" 1 #goes"))
+                .containsExactly(":3\r\n", ":2\r\n", ":1\r\n", "*2\r\n" + bulk("3") + "$-1\r\n", ":4\r\n");
+        assertThat(client.ask("HSCAN " + tag + "hash 0")).endsWith(bulk("f") + bulk("v"));
+        assertThat(pipeline("MULTI", "INCR #goes", "INCR #goes", "EXEC")).endsWith("*2\r\n:5\r\n:6\r\n");
+        slot.close();
+        assertThat(ask(target, "MGET " + tag + "goes " + tag + "stays " + tag + "new"))
+                .isEqualTo("*3\r\n" + bulk("6") + bulk("2") + bulk("1"));
+    }
+
+    @Test
+    void keysThatAreApartWaitForTheEndOfTheirMove() throws IOException {
+        pipeline("MSET #1 a #2 b");
+        slot.open().migrate(tag + "1");
+        long before = number(source, "INFO errorstats", "errorstat_TRYAGAIN:count=");
+        send(client, "MSET #1 c #2 d", "GET #1");
+        until(() -> number(source, "INFO errorstats", "errorstat_TRYAGAIN:count=") > before + 1);
+        slot.close();
+        assertThat(read(client) + read(client)).isEqualTo(OK + bulk("c"));
+    }
+
+    @Test
+    void aCommandIsNotSentAgainBehindALaterWrite() throws IOException {
+        pipeline("MSET #1 a #2 b");
+        slot.open().migrate(tag + "1");
+        List<String> replies = pipeline("MSET #1 early #2 early", "SET #2 late");
+        slot.close();
+        assertThat(replies.get(0)).startsWith("-TRYAGAIN").contains("nothing was done");
+        assertThat(pipeline("MGET #1 #2")).containsExactly("*2\r\n" + bulk("a") + bulk("late"));
+    }
+
+    @Test
+    void pipelinesKeepTheirOrderWhileASlotGoesToAndFro() throws Exception {
+        AtomicBoolean done = new AtomicBoolean();
+        List<CompletableFuture<Void>> writers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            String list = "#list" + i;
+            pipeline("RPUSH " + list + " 0");
+            writers.add(CompletableFuture.runAsync(() -> push(list, done), task -> new Thread(task).start()));
+        }
+        long before = number(source, "INFO errorstats", "errorstat_MOVED:count=");
+        for (int i = 0; i < 15; i++) {
+            slot.move();
+            slot.back().move();
+        }
+        done.set(true);
+        writers.forEach(CompletableFuture::join);
+        assertThat(number(source, "INFO errorstats", "errorstat_MOVED:count=")).isGreaterThan(before);
+    }
+
+    /** Keeps ten commands in flight. Each reply is the list's length, so it shows the order. */
+    private void push(String list, AtomicBoolean done) {
+        try (TestClient talk = fleet.talk()) {
+            int sent = 1;
+            for (int answered = 1; answered < sent || !done.get(); answered++) {
+                while (sent < answered + 10 && (sent == answered || !done.get())) {
+                    send(talk, "RPUSH " + list + " " + sent++);
+                }
+                assertThat(read(talk)).isEqualTo(":" + (answered + 1) + "\r\n");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aTransactionFollowsItsSlotUnlessItIsWatched() throws IOException {
+        assertThat(pipeline("MULTI", "INCR #n")).containsExactly(OK, QUEUED);
+        slot.move();
+        assertThat(client.ask("EXEC")).isEqualTo("*1\r\n:1\r\n");
+        awaitOwner(target);
+        assertThat(pipeline("WATCH #n", "MULTI", "INCR #n")).containsExactly(OK, OK, QUEUED);
+        slot.back().move();
+        assertThat(client.ask("EXEC")).isEqualTo("*-1\r\n");
+        awaitOwner(source);
+        slot.open().migrate(tag + "n");
+        assertThat(pipeline("WATCH #n", "MULTI", "INCR #n", "EXEC")).containsExactly(OK, OK, QUEUED, "*-1\r\n");
+        slot.close();
+        awaitOwner(target);
+        assertThat(pipeline("WATCH #n", "MULTI", "INCR #n", "EXEC")).endsWith("*1\r\n:2\r\n");
+    }
+
+    @Test
+    void blockedClientsFollowTheirSlot() throws IOException {
+        try (TestClient early = fleet.talk();
+                TestClient late = fleet.talk()) {
+            send(early, "BLPOP #a 0");
+            until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
+            slot.open();
+            send(late, "BLPOP #b 0");
+            until(() -> number(target, "INFO clients", "blocked_clients:") == 1);
+            pipeline("RPUSH #a 1", "RPUSH #b 2");
+            assertThat(read(late)).endsWith(bulk("2"));
+            slot.close();
+            assertThat(read(early)).endsWith(bulk("1"));
+        }
+    }
+
+    @Test
+    void eachMessageArrivesOnceBeforeAndAfterAMove() throws IOException {
+        try (TestClient channel = fleet.talk();
+                TestClient pattern = fleet.talk();
+                TestClient events = fleet.talk()) {
+            channel.ask("SUBSCRIBE " + tag + "news");
+            pattern.ask("PSUBSCRIBE " + tag + "*");
+            events.ask("SUBSCRIBE __keyevent@0__:set");
+            for (int i = 0; i < 6; i++) {
+                if (i == 3) {
+                    slot.move();
+                    awaitOwner(target);
+                }
+                pipeline("PUBLISH #news " + i, "SET #" + i + " v");
+                assertThat(read(channel)).endsWith(bulk("" + i));
+                assertThat(read(pattern)).endsWith(bulk("" + i));
+                assertThat(read(events)).endsWith(bulk(tag + i));
+            }
+        }
+    }
+
+    @Test
+    void subscribersOfAShardChannelAreClosedWhenItsSlotMovesAndFindItAgain() throws IOException {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        try (TestClient first = fleet.talk();
+                TestClient second = fleet.talk()) {
+            first.ask("SSUBSCRIBE " + tag);
+            slot.move();
+            assertThat(first.isClosed()).isTrue();
+            assertThat(second.ask("SSUBSCRIBE " + tag)).endsWith(":1\r\n");
+            assertThat(pipeline("SPUBLISH # hello")).containsExactly(":1\r\n");
+            assertThat(read(second)).endsWith(bulk("hello"));
+            assertThat(second.ask("SUNSUBSCRIBE " + tag)).endsWith(":0\r\n");
+        }
+    }
+
+    @Test
+    void aScanFindsAllKeysAndAScriptIsLoadedEverywhere() throws IOException {
+        String sha =
+                client.ask("SCRIPT LOAD return(redis.call('set',KEYS[1],1))").split("\r\n", -1)[1];
+        for (int i = 0; i < 30; i++) {
+            assertThat(client.ask("EVALSHA " + sha + " 1 scanned" + i)).isEqualTo(OK);
+        }
+        List<String> found = new ArrayList<>();
+        String cursor = "0";
+        do {
+            List<String> page =
+                    client.ask("SCAN " + cursor + " MATCH scanned*").lines().toList();
+            cursor = page.get(2);
+            page.stream().filter(line -> line.startsWith("scanned")).forEach(found::add);
+        } while (!cursor.equals("0"));
+        assertThat(found).hasSize(30).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theNearCacheServesKeysOfSeveralSlotsAndFollowsAMove() throws IOException {
+        NearCache cache = requireNonNull(fleet.router().nearCache());
+        pipeline("SET #hot old", "SET f other");
+        cache.keep(List.of((tag + "hot").getBytes(StandardCharsets.UTF_8), new byte[] {'f'}));
+        until(() -> pipeline("GET #hot", "GET f").equals(List.of(bulk("old"), bulk("other")))
+                && cache.meter().hits() > 20);
+        slot.move();
+        ask(target, "SET " + tag + "hot new");
+        until(() -> pipeline("GET #hot").equals(List.of(bulk("new"))));
+        long hits = cache.meter().hits();
+        until(() -> pipeline("GET #hot").equals(List.of(bulk("new")))
+                && cache.meter().hits() > hits + 20);
+        cache.keep(List.of());
+        assertThat(client.ask("DEL f")).isEqualTo(":1\r\n");
+    }
+}

@@ -1,0 +1,107 @@
+package dev.clockwise.router.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Names of clusters, and what a router concludes from one view after another. */
+class ClusterStateTest {
+
+    private static final ClusterAddress ADDRESS = ClusterAddress.parse("cluster://seed");
+
+    /** Each line is {@code ID FLAGS PRIMARY EPOCH SLOTS}, where an id is one digit. Node 1 was asked. */
+    private static ClusterView view(String... lines) {
+        StringBuilder reply = new StringBuilder();
+        for (String line : lines) {
+            String[] words = (line + " ").split(" ", 5);
+            reply.append(words[0].repeat(40) + " 10.0.0." + words[0] + ":6379@16379,host-" + words[0] + " "
+                    + (words[0].equals("1") ? "myself," : "") + words[1] + " "
+                    + (words[2].equals("-") ? "-" : words[2].repeat(40)) + " 0 0 " + words[3] + " connected " + words[4]
+                    + "\n");
+        }
+        return ClusterView.parse(reply.toString(), new NodeAddress("seed", 6379, false, null, null));
+    }
+
+    private static ClusterState calm() {
+        return ClusterState.of(view("1 master - 1 0-99", "2 master - 2 100-16383", "3 slave 2 2"), ADDRESS, null);
+    }
+
+    @Test
+    void aFailedPrimaryIsDistrustedOnlyIfAReplicaCanReplaceIt() {
+        assertThat(ClusterState.of(
+                                view("1 master - 1 0-99", "2 master,fail - 2 100-16383", "3 slave 2 2"),
+                                ADDRESS,
+                                calm())
+                        .failing())
+                .containsExactly("10.0.0.2:6379");
+        assertThat(ClusterState.of(view("1 master - 1 0-99", "2 master,fail - 2 100-16383"), ADDRESS, calm())
+                        .failing())
+                .isEmpty();
+    }
+
+    @Test
+    void aReplacedPrimaryIsDistrustedUntilItIsAReplica() {
+        ClusterView takeover = view("1 master - 1 0-99", "2 master - 2", "3 master - 3 100-16383");
+        ClusterState later = ClusterState.of(takeover, ADDRESS, ClusterState.of(takeover, ADDRESS, calm()));
+        assertThat(later.replaced()).containsExactly("10.0.0.2:6379");
+        assertThat(ClusterState.of(view("1 master - 1 0-99", "2 slave 3 3", "3 master - 3 100-16383"), ADDRESS, later)
+                        .replaced())
+                .isEmpty();
+        assertThat(later.isNewerThan(calm().view())).isTrue();
+        assertThat(calm().isNewerThan(takeover)).isFalse();
+    }
+
+    @Test
+    void aDrainedPrimaryIsNotReplaced() {
+        ClusterState drained =
+                ClusterState.of(view("1 master - 3 0-16383", "2 master - 2", "3 slave 2 2"), ADDRESS, calm());
+        assertThat(drained.replaced()).isEmpty();
+        assertThat(drained.topology().nodes()).extracting(Node::isActive).containsExactly(true, false);
+    }
+
+    @Test
+    void aRedirectMayNameAHostOrAnAddress() {
+        assertThat(calm().primaries())
+                .containsKeys("host-2:6379", "10.0.0.2:6379")
+                .doesNotContainKey("10.0.0.3:6379");
+    }
+
+    @Test
+    void aNameHasALoginAndOptions(@TempDir Path folder) throws IOException {
+        ClusterAddress address = ClusterAddress.parse("cluster://ada:p%40 s/s@a,b:7000?wait=1500ms&tls=true");
+        assertThat(address).hasToString("cluster://a,b:7000");
+        assertThat(address.seeds()).containsExactly("a:6379", "b:7000");
+        assertThat(address.failoverWait()).isEqualTo(Duration.ofMillis(1500));
+        assertThat(NodeAddress.of(address.node("c:1"))).isEqualTo(new NodeAddress("c", 1, true, "ada", "p@ s/s"));
+
+        Path file = Files.writeString(folder.resolve("password"), "\uFEFFsecret\r\n");
+        assertThat(NodeAddress.of(ClusterAddress.parse("cluster://a/0?password-file=" + file + "&wait=2s")
+                        .node("a:1")))
+                .isEqualTo(new NodeAddress("a", 1, false, null, "secret"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cluster://, no name of a cluster",
+        "cluster://:secret@a/1, no name of a cluster",
+        "cluster://secret@a, the login has no password",
+        "cluster://:secret@a:70000, a port must be",
+        "cluster://:secret@a?wait=601s, wait must be a time from 0s to 600s",
+        "cluster://a?password=secret, option 1 is unknown"
+    })
+    void aWrongNameIsRefusedWithoutItsSecret(String name, String message) {
+        assertThatThrownBy(() -> ClusterAddress.parse(name))
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("secret");
+    }
+}
