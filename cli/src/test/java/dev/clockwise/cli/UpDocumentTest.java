@@ -271,7 +271,7 @@ class UpDocumentTest {
         assertThat(port(start(document(0, "1s")).inputReader(StandardCharsets.UTF_8)))
                 .isPositive();
         assertThat(Files.readString(folder.resolve("errors.txt")))
-                .contains("cluster cache has replicas: 2", "keeps no copies");
+                .contains("cluster cache has replicas: 2", "each key is written to its owner only");
     }
 
     @Test

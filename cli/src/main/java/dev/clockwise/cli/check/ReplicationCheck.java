@@ -49,7 +49,7 @@ final class ReplicationCheck {
     static List<String> hints(Revision revision, String options) {
         int replicas = revision.topology().replicas();
         boolean redis = revision.topology().nodes().stream()
-                .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*|embedded"));
+                .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*|embedded"));
         return replicas > 1 && redis && revision.replication().isEmpty()
                 ? List.of("replicas: " + replicas
                         + " is set, but routers store each key on one node until you run clockwise move " + options

@@ -66,8 +66,11 @@ public final class AskOption {
             return false;
         }
         try {
-            String host = NodeAddress.of(node).host();
-            return which.equals("all") || LOOPBACK.matcher(host).matches();
+            NodeAddress address = NodeAddress.of(node);
+            // Sentinels can name any host.
+            return which.equals("all")
+                    || (address.group() == null
+                            && LOOPBACK.matcher(address.host()).matches());
         } catch (IllegalArgumentException noRedis) {
             return false;
         }

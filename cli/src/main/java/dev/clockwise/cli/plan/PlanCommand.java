@@ -162,7 +162,7 @@ public final class PlanCommand implements Callable<Integer> {
                         || report.changesCopies()
                         || report.changes().ofAddressesOnly())
                 && after.nodes().stream()
-                        .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*"))) {
+                        .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*"))) {
             terminal.printEvenUnread(() -> terminal.line(
                     Styled.dim("To make this change under traffic and take the keys along, use clockwise move.")));
         }

@@ -167,6 +167,14 @@ final class Leftovers {
                     waits.meanwhile(servers::keepAlive);
                     new Durability(job).ensure(holders, servers.targets());
                 }
+                if (switched) {
+                    waits.meanwhile(servers::keepAlive);
+                    TargetReplicas.await(
+                            job,
+                            servers.targets().stream()
+                                    .filter(line -> !silent.containsKey(line))
+                                    .toList());
+                }
                 sweep(holders, known);
             }
             if (!spared.isEmpty()) {
@@ -222,8 +230,8 @@ final class Leftovers {
             for (AsyncNodeClient owner : servers.targets()) {
                 if (!trust.forced() && !waits.await(owner.hasFenceOfThisRun(last.version()))) {
                     job.tally().keepOriginals();
-                    throw new MoveException(
-                            "node " + owner.node().quotedId() + " seems to have been restarted or flushed" + FORCE);
+                    throw new MoveException("node " + owner.node().quotedId()
+                            + " seems to have been restarted, flushed or failed over" + FORCE);
                 }
             }
         }

@@ -89,6 +89,7 @@ final class Move {
         tally.step(Step.COMPARE);
         tally.compared(waits.await(copier.compare()));
         new Durability(job).ensure(servers.sources(), servers.targets());
+        TargetReplicas.await(job, servers.targets());
         rehearseHold();
 
         for (int holds = 1; holds <= MOST_HOLDS; holds++) {

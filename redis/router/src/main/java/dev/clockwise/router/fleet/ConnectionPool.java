@@ -48,6 +48,7 @@ public final class ConnectionPool {
 
     /** Takes a connection back. It must have all its replies, and no state at the node. */
     public void giveBack(NodeConnection connection) {
+        connection.forgetUser();
         connection.rename();
         if (idle.isEmpty()) {
             loop.after(IDLE_NANOS, this::sweep);

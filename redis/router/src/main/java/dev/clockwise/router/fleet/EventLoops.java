@@ -57,6 +57,7 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     private static final int PATIENCE_SECONDS = 5;
     private static final int SILENT_SECONDS = 300;
+    private static final int SILENT_NODE_SECONDS = 30;
     private static final int QUESTIONS = 3;
 
     private final EventLoopGroup group;
@@ -127,7 +128,14 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     @Override
     public ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler) {
-        return new Bootstrap()
+        Bootstrap bootstrap = new Bootstrap().option(ChannelOption.SO_KEEPALIVE, true);
+        if (epoll) {
+            bootstrap
+                    .option(EpollChannelOption.TCP_KEEPIDLE, SILENT_NODE_SECONDS)
+                    .option(EpollChannelOption.TCP_KEEPINTVL, SILENT_NODE_SECONDS / QUESTIONS)
+                    .option(EpollChannelOption.TCP_KEEPCNT, QUESTIONS);
+        }
+        return bootstrap
                 .group(loop)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
                 .resolver(names)

@@ -78,12 +78,16 @@ public final class Fleet implements AutoCloseable {
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)),
                 new Loops());
         Map<String, DoubtfulConnections> doubtful = new ConcurrentHashMap<>();
+        PrimaryWatch primaries = new PrimaryWatch(loops.values());
+        Dialer firstDialer = null;
         for (EventLoop loop : environment.loops()) {
             Dialer dialer = new Dialer(environment, loop, options.nodes(), doubtful, lastStep(loop, greeting));
-            loops.put(loop, new FleetLoop(environment, loop, dialer, state, cluster, loops.isEmpty()));
+            firstDialer = firstDialer == null ? dialer : firstDialer;
+            dialer.shareSentinelsOf(firstDialer);
+            loops.put(loop, new FleetLoop(environment, loop, dialer, state, cluster, primaries, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
-        checks = new HealthChecks(controlLoop(), state, options.checks());
+        checks = new HealthChecks(controlLoop(), state, primaries, options.checks());
         accepted = state.table();
         waits.changed(accepted, controlLoop());
         HoldDeadline deadline = new HoldDeadline(
@@ -116,8 +120,10 @@ public final class Fleet implements AutoCloseable {
     private Handshake.Step lastStep(EventLoop loop, BiConsumer<Handshake, RoutingTable> greeting) {
         ClusterFeed feed = cluster;
         if (feed == null) {
-            return new Fencing(
-                    source, loop, options.nodes(), handshake -> greeting.accept(handshake, tableOf(handshake)));
+            return new Fencing(source, loop, options.nodes(), handshake -> {
+                PrimaryWatch.greet(handshake);
+                greeting.accept(handshake, tableOf(handshake));
+            });
         }
         return handshake -> {
             if (feed.isReplaced(Node.of(handshake.address().toString()))) {

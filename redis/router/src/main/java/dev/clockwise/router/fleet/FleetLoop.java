@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -92,13 +93,15 @@ public final class FleetLoop {
             Dialer dialer,
             FleetState state,
             @Nullable ClusterFeed cluster,
+            PrimaryWatch primaries,
             boolean first) {
         this.cluster = cluster;
         this.environment = environment;
         this.loop = loop;
         this.dialer = dialer;
         this.state = state;
-        this.observer = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
+        NodeObserver health = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
+        this.observer = cluster == null ? primaries.observer(this, first, health) : health;
         this.table = state.table();
     }
 
@@ -173,14 +176,20 @@ public final class FleetLoop {
 
     /** A replaced primary may wake and say OK to writes that are then lost. So nothing more is read from it. */
     private void dropReplaced(ClusterFeed feed) {
-        for (NodeConnection connection : allShared()) {
-            if (feed.isReplaced(connection.node())) {
-                connection.reconnect(ClusterFeed.REPLACED);
-            }
-        }
-        List.copyOf(exclusive).stream()
-                .filter(connection -> feed.isReplaced(connection.node()))
-                .forEach(NodeConnection::abort);
+        disconnect(ClusterFeed.REPLACED, connection -> feed.isReplaced(connection.node()));
+    }
+
+    /** Ends the channels of some connections to a node. The shared ones connect again. */
+    void disconnect(Node node, String why, Predicate<NodeConnection> which) {
+        disconnect(
+                why, connection -> Endpoint.of(connection.node()).equals(Endpoint.of(node)) && which.test(connection));
+    }
+
+    private void disconnect(String why, Predicate<NodeConnection> which) {
+        Stream.concat(allShared().stream(), exclusive.stream())
+                .filter(which)
+                .toList()
+                .forEach(each -> each.drop(why));
     }
 
     private boolean isKnown(Endpoint endpoint) {

@@ -20,6 +20,7 @@ final class HealthChecks implements AutoCloseable {
 
     private final FleetLoop loop;
     private final FleetState state;
+    private final PrimaryWatch primaries;
     private final long periodNanos;
     /** Nodes that have not answered the last check. */
     private final Set<String> asked = new HashSet<>();
@@ -28,7 +29,8 @@ final class HealthChecks implements AutoCloseable {
     private volatile boolean closed;
 
     /** Checks from an event loop on, unless they are off. */
-    HealthChecks(FleetLoop loop, FleetState state, Checks checks) {
+    HealthChecks(FleetLoop loop, FleetState state, PrimaryWatch primaries, Checks checks) {
+        this.primaries = primaries;
         this.loop = loop;
         this.state = state;
         Duration period = checks.period();
@@ -53,6 +55,9 @@ final class HealthChecks implements AutoCloseable {
             } else if (asked.add(node.id())) {
                 connection.send(ping(node));
                 connection.maintain();
+                if (loop.cluster() == null) {
+                    primaries.check(connection, false);
+                }
             }
         }
         schedule();

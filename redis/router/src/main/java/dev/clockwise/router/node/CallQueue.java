@@ -13,6 +13,13 @@ final class CallQueue implements PendingCalls.Listener {
     private static final int STUCK = 3;
 
     final PendingCalls calls;
+
+    /** Whether calls wait for the end of a failover. */
+    boolean held;
+
+    /** Whether the server may keep something for this connection, such as a watch. */
+    boolean stateful;
+
     private final Dialer dialer;
     private final long patience;
     private final NodeErrors errors;
@@ -67,8 +74,9 @@ final class CallQueue implements PendingCalls.Listener {
             call.fail(errors.notSent(cause));
         } else if (!findRoom(call)) {
             call.fail(errors.noRoom(call.size()));
-        } else if (serving && link != null && !guard.mustWait()) {
+        } else if (serving && link != null && !held && !guard.mustWait()) {
             send(link, call);
+            stateful = true;
         } else if (calls.waiting() >= dialer.options().waiting()) {
             call.fail(errors.overloaded(calls.waiting()));
         } else {
@@ -126,7 +134,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     void sendWaiting(NodeLink over) {
-        while (calls.waiting() > 0 && !over.isOver()) {
+        while (calls.waiting() > 0 && !held && !over.isOver()) {
             Call call = Objects.requireNonNull(calls.nextWaiting());
             if (call.isAbandoned()) {
                 call.fail(errors.notSent(cause));
@@ -136,6 +144,7 @@ final class CallQueue implements PendingCalls.Listener {
                 sendAhead(over, name.change(call.nameBefore));
             }
             send(over, call);
+            stateful = true;
         }
         calls.watch();
     }

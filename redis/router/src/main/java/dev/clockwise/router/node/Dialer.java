@@ -10,6 +10,10 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens channels to nodes within one event loop. Used in that loop.
@@ -28,6 +32,7 @@ public final class Dialer {
     private final Killer killer = new Killer(this);
     private final Map<String, DoubtfulConnections> doubtful;
     private final Handshake.Step lastStep;
+    private Function<SentinelAddress, SentinelGroup> groups;
 
     /**
      * A dialer for one of the environment's loops.
@@ -47,6 +52,22 @@ public final class Dialer {
         this.options = options;
         this.doubtful = doubtful;
         this.lastStep = lastStep;
+        Map<SentinelAddress, SentinelGroup> own = new ConcurrentHashMap<>();
+        this.groups = address -> own.computeIfAbsent(
+                address,
+                absent -> new SentinelGroup(
+                        address, new Dialer(environment, loop, options, doubtful, Handshake.Step.NONE)));
+    }
+
+    /** Lets this new dialer use the other's connections to Sentinels. */
+    public void shareSentinelsOf(Dialer other) {
+        groups = other.groups;
+    }
+
+    /** Who follows the primary at an address; null if it names no Sentinels. */
+    @Nullable
+    SentinelGroup group(NodeAddress address) {
+        return address.group() == null ? null : groups.apply(address.group());
     }
 
     /** How long to wait before the next connect, after so many failures in a row. */
@@ -94,11 +115,26 @@ public final class Dialer {
      *
      * @param forClient whether it needs one of the {@link Descriptors} of clients
      */
-    void dial(NodeAddress address, RedisProtocol protocol, NodeLink.Listener listener, boolean forClient) {
+    NodeLink dial(NodeAddress address, RedisProtocol protocol, NodeLink.Listener listener, boolean forClient) {
         NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory());
         // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
         // that socket's events, which this turn of the loop still holds.
-        loop.execute(() -> connect(address, link, forClient));
+        SentinelGroup group = group(address);
+        if (group == null) {
+            loop.execute(() -> connect(address, link, forClient));
+            return link;
+        }
+        CompletableFuture<?> unused = group.primary()
+                .whenCompleteAsync(
+                        (primary, problem) -> {
+                            if (problem != null) {
+                                link.lose(Cause.of(NodeLink.words(problem.getCause())));
+                            } else {
+                                connect(address.at(primary.host(), primary.port()), link, forClient);
+                            }
+                        },
+                        loop);
+        return link;
     }
 
     private void connect(NodeAddress address, NodeLink link, boolean forClient) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls whether it is spoken to by TLS: {@code rediss://}
  * @param user the user's name; null for none, or the default user
  * @param password the password; null for none. Never shown.
+ * @param group the Sentinels that know the server; null if there are none. With them, host and port are those of the first one
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
@@ -26,7 +27,13 @@ public record NodeAddress(
         int port,
         boolean tls,
         @Nullable String user,
-        @Nullable String password) {
+        @Nullable String password,
+        @Nullable SentinelAddress group) {
+
+    /** The address of one server. */
+    public NodeAddress(String host, int port, boolean tls, @Nullable String user, @Nullable String password) {
+        this(host, port, tls, user, password, null);
+    }
 
     /** The address of a node that waits for {@code clockwise up} to start its server. It names no host. */
     public static final String EMBEDDED = "embedded";
@@ -61,6 +68,10 @@ public record NodeAddress(
         if (EMBEDDED.equals(node.address())) {
             throw new IllegalArgumentException("node " + node.quotedId() + " is embedded, and has no server now:"
                     + " serve its file with clockwise up -t FILE; nothing was changed");
+        }
+        NodeAddress watched = SentinelAddress.read(node, text);
+        if (watched != null) {
+            return watched;
         }
         Matcher parts = PARTS.matcher(text.contains("://") ? text : "redis://" + bracketed(text));
         if (!parts.matches()) {
@@ -143,9 +154,17 @@ public record NodeAddress(
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** Host and port. */
+    /** This login at another server. */
+    NodeAddress at(String otherHost, int otherPort) {
+        return new NodeAddress(otherHost, otherPort, tls, user, password);
+    }
+
+    /** Host and port, or the Sentinels and their name of the primary. */
     @Override
     public String toString() {
+        if (group != null) {
+            return group.toString();
+        }
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 }

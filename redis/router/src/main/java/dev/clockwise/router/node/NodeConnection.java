@@ -61,7 +61,10 @@ public final class NodeConnection {
     private final List<Runnable> onWritable = new ArrayList<>();
     private final List<Runnable> onSettled = new ArrayList<>();
 
+    private final @Nullable SentinelGroup group;
+    private final Failovers failovers = new Failovers();
     private State state = State.IDLE;
+    private @Nullable NodeLink dialed;
 
     private @Nullable PushListener pushes;
     private @Nullable NodeLink link;
@@ -93,6 +96,7 @@ public final class NodeConnection {
         Memory.Account account = dialer.memory().open(dialer.loop(), killer != null ? this::abort : null);
         this.queue = new CallQueue(errors, dialer, name, guard, account, this::endIfDone);
         this.calls = queue.calls;
+        this.group = dialer.group(errors.address());
     }
 
     /** A connection for many clients, which is not there yet. The observer hears whether the node can be reached. */
@@ -176,6 +180,11 @@ public final class NodeConnection {
         return closing;
     }
 
+    /** Whether one of its calls waits at the node for an element. */
+    public boolean isBlocked() {
+        return calls.hasBlocked();
+    }
+
     /** How many calls have no reply yet, sent or not. */
     public int pending() {
         return calls.size();
@@ -218,7 +227,7 @@ public final class NodeConnection {
      * waits for the connection.
      */
     public boolean isWritable() {
-        if (state == State.CONNECTING || guard.isWaiting()) {
+        if (state == State.CONNECTING || queue.held || guard.isWaiting()) {
             return calls.waitingBytes() < MUCH_WAITING;
         }
         return link == null || link.isWritable();
@@ -284,7 +293,43 @@ public final class NodeConnection {
             reconnect = null;
         }
         state = State.CONNECTING;
-        dialer.dial(errors.address(), protocol, new Events(), forClient);
+        if (group != null) {
+            queue.held = group.join(failovers, dialer.loop());
+        }
+        dialed = dialer.dial(errors.address(), protocol, new Events(), forClient);
+    }
+
+    /** What the node's Sentinels report. */
+    private final class Failovers implements SentinelGroup.Follower {
+        @Override
+        public void hold(boolean held) {
+            queue.held = held;
+            if (!held && state == State.READY && link != null) {
+                serveWhenSafe(link);
+            }
+        }
+
+        @Override
+        public void switched() {
+            Cause why = Cause.of("the Sentinels have chosen another primary");
+            NodeLink old = dialed;
+            if (old == null || state == State.CLOSED) {
+                return;
+            }
+            failures = 0;
+            if (isExclusive() && queue.stateful) {
+                old.lose(why);
+            } else {
+                beginAgain(old, why);
+                calls.watchAnew();
+                endIfDone();
+            }
+        }
+    }
+
+    /** Its user has left nothing at the server. So it may go on at another one after a failover. */
+    public void forgetUser() {
+        queue.stateful = false;
     }
 
     /** What happens to the channel to the node. */
@@ -307,8 +352,12 @@ public final class NodeConnection {
 
         @Override
         public void received(NodeLink from, ByteBuf reply) {
+            boolean readOnly = RedisProtocol.isReadOnly(reply);
             queue.received(from, reply);
             endIfDone();
+            if (readOnly) {
+                observer.readOnly(node);
+            }
         }
 
         @Override
@@ -340,7 +389,7 @@ public final class NodeConnection {
         } else if (result instanceof Handshake.Outdated outdated) {
             failRoutedBefore(outdated.least());
             if (!opened.isOver()) {
-                beginAgain(opened); // a mover may be about to kill this channel for its old name
+                beginAgain(opened, cause()); // a mover may be about to kill this channel for its old name
             }
         } else {
             guard.accepted(done);
@@ -359,10 +408,10 @@ public final class NodeConnection {
         }
     }
 
-    /** Replaces a channel during its handshake. No call has left over it, so nobody hears of that. */
-    private void beginAgain(NodeLink old) {
+    /** Replaces a channel without a report to the observer. Only writes that have left over it fail. */
+    private void beginAgain(NodeLink old, Cause why) {
         old.close();
-        detach(cause());
+        detach(why);
         queue.settle(true);
         open();
     }
@@ -420,7 +469,7 @@ public final class NodeConnection {
                 && why.kind() == Cause.Kind.CUT
                 && name.role == Role.ROUTER
                 && name.mayBeSealedOut()) {
-            beginAgain(gone);
+            beginAgain(gone, cause());
             return;
         }
         closing |= isExclusive();
@@ -439,6 +488,9 @@ public final class NodeConnection {
                 observer.busy(node);
             } else if (served) {
                 observer.broke(node, why.text());
+                if (why.kind() == Cause.Kind.SILENT) {
+                    observer.silent(node);
+                }
             } else {
                 observer.refused(node, why.text());
             }
@@ -454,6 +506,7 @@ public final class NodeConnection {
             default -> {}
         }
         calls.watchAnew();
+        leaveGroupIfClosed();
         if (state == State.CLOSED && pushes != null) {
             pushes.over(why.text());
         }
@@ -466,6 +519,12 @@ public final class NodeConnection {
                 dialer.doubtful(errors.address(), id.runId()).add(id);
             }
         }));
+    }
+
+    private void leaveGroupIfClosed() {
+        if (group != null && state == State.CLOSED) {
+            group.leave(failovers);
+        }
     }
 
     private void endIfDone() {
@@ -495,6 +554,13 @@ public final class NodeConnection {
         }
     }
 
+    /** Like {@link #reconnect}, also during a handshake. An exclusive connection ends. */
+    public void drop(String why) {
+        if (link != null) {
+            link.lose(Cause.of(why));
+        }
+    }
+
     /** Takes no more calls, and closes when all have their replies. */
     public void close() {
         if (closing) {
@@ -517,6 +583,7 @@ public final class NodeConnection {
             link.lose(Cause.of("the router ended the connection"));
         } else {
             state = State.CLOSED;
+            leaveGroupIfClosed();
             queue.settle(false);
             run(onWritable);
             run(onSettled);

@@ -16,6 +16,12 @@ public interface NodeObserver {
     /** The node answers, but runs a script. */
     default void busy(Node node) {}
 
+    /** The node has refused a write as a replica does. */
+    default void readOnly(Node node) {}
+
+    /** The connection had served, and is given up because the node has stopped answering. */
+    default void silent(Node node) {}
+
     /** It had served, and broke for this reason. */
     default void broke(Node node, String why) {}
 

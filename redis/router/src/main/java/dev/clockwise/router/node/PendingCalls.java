@@ -90,6 +90,11 @@ final class PendingCalls {
         return sent.stream().anyMatch(call -> !call.isRead() && !(call.blocksNanos() > 0 && call.isAbandoned()));
     }
 
+    /** Whether a call was sent that waits at the node for an element. */
+    boolean hasBlocked() {
+        return sent.stream().anyMatch(call -> call.blocksNanos() > 0);
+    }
+
     /** One more waits, until its deadline at most. */
     void wait(Call call) {
         waiting.add(call);

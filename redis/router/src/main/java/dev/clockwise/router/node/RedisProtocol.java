@@ -3,6 +3,7 @@ package dev.clockwise.router.node;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +23,8 @@ public enum RedisProtocol {
     /** The first word of the message that stands for a dropped one. The second is the beginning of that one. */
     public static final String DROPPED = "dropped";
 
+    private static final String READ_ONLY = "-READONLY You can't write against a read only replica";
+
     /** The version of RESP. */
     public int version() {
         return this == RESP3 ? RespWriter.RESP3 : RespWriter.RESP2;
@@ -38,6 +41,14 @@ public enum RedisProtocol {
     public static boolean isError(ByteBuf reply) {
         byte type = reply.getByte(reply.readerIndex());
         return type == '-' || type == '!';
+    }
+
+    /** Whether a reply is the error with which a replica refuses a write. */
+    static boolean isReadOnly(ByteBuf reply) {
+        int start = reply.readerIndex();
+        return reply.getByte(start) == '-'
+                && reply.toString(start, Math.min(reply.readableBytes(), READ_ONLY.length()), StandardCharsets.US_ASCII)
+                        .equals(READ_ONLY);
     }
 
     /** Whether a reply is nil, in either protocol. */

@@ -1,0 +1,125 @@
+package dev.clockwise.mover.move;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** A real primary with two replicas, and three real Sentinels. All but the Sentinels have no password. */
+final class WatchedPrimary implements AutoCloseable {
+
+    private static final String PASSWORD = "s3 cret";
+
+    final List<RedisServer> servers = new ArrayList<>();
+    private final List<Integer> free = FreePorts.take(4);
+    private final List<Integer> ports = free.subList(0, 3);
+    private final int dead = free.get(3);
+    private final List<Process> sentinels = new ArrayList<>();
+
+    WatchedPrimary(Path folder, int downAfterMillis) throws Exception {
+        servers.add(RedisServer.start("--repl-diskless-sync-delay", "0"));
+        int primary = servers.get(0).port();
+        for (int i = 0; i < 2; i++) {
+            servers.add(RedisServer.start("--repl-diskless-sync-delay", "0", "--replicaof", "127.0.0.1", "" + primary));
+        }
+        for (RedisServer replica : servers.subList(1, 3)) {
+            until(() -> ask(replica, "INFO replication").contains("master_link_status:up"));
+        }
+        for (int port : ports) {
+            // They are told of each other. Finding each other would take seconds.
+            StringBuilder text =
+                    new StringBuilder("port " + port + "\nbind 127.0.0.1\ndir " + folder + "\nrequirepass \"" + PASSWORD
+                            + "\"\nsentinel myid " + id(port) + "\nsentinel monitor shop 127.0.0.1 " + primary
+                            + " 2\nsentinel down-after-milliseconds shop " + downAfterMillis
+                            + "\nsentinel failover-timeout shop 4000\n");
+            ports.stream()
+                    .filter(other -> other != port)
+                    .forEach(other ->
+                            text.append("sentinel known-sentinel shop 127.0.0.1 " + other + " " + id(other) + "\n"));
+            Path file = Files.writeString(folder.resolve(port + ".conf"), text);
+            sentinels.add(new ProcessBuilder(RedisServer.version().path().toString(), file.toString(), "--sentinel")
+                    .redirectErrorStream(true)
+                    .redirectOutput(folder.resolve(port + ".log").toFile())
+                    .start());
+        }
+        for (int i = 0; i < ports.size(); i++) {
+            int sentinel = i;
+            until(() ->
+                    askSentinel(sentinel, "SENTINEL REPLICAS shop").split("master-link-status\\s+\\$2\\s+ok", -1).length
+                            == 3);
+        }
+    }
+
+    private static String id(int port) {
+        return "0".repeat(35) + (100_000 + port + "").substring(1);
+    }
+
+    static void until(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(90))
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(condition);
+    }
+
+    static String ask(RedisServer server, String line) throws IOException {
+        try (TestClient talk = server.connect()) {
+            return talk.ask(line);
+        }
+    }
+
+    String askSentinel(int number, String line) throws IOException {
+        try (TestClient talk = new TestClient(ports.get(number))) {
+            talk.send("AUTH", PASSWORD);
+            talk.read();
+            return talk.ask(line);
+        }
+    }
+
+    /** The address with this path, and no login. */
+    String address(String name) {
+        return "redis-sentinel://127.0.0.1:" + dead + ","
+                + String.join(
+                        ",", ports.stream().map(port -> "127.0.0.1:" + port).toList()) + "/" + name;
+    }
+
+    /** A node at this primary. One more Sentinel in its address is dead. */
+    Node node(String id) {
+        return Node.of(id).withAddress(address("shop") + "?sentinel-password=" + PASSWORD.replace(" ", "%20"));
+    }
+
+    /** The primary, by the last Sentinel. */
+    RedisServer primary() throws IOException {
+        String reply = askSentinel(2, "SENTINEL GET-MASTER-ADDR-BY-NAME shop");
+        return servers.stream()
+                .filter(server -> reply.endsWith("\n" + server.port() + "\r\n"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Waits until the Sentinels have replaced this primary, and returns its successor. */
+    RedisServer awaitSuccessor(RedisServer old) throws IOException {
+        until(() -> !primary().equals(old));
+        return primary();
+    }
+
+    /** A planned failover. It returns when that has begun. */
+    void failOver() {
+        until(() -> askSentinel(0, "SENTINEL FAILOVER shop").startsWith("+OK"));
+    }
+
+    @Override
+    public void close() {
+        sentinels.forEach(sentinel -> sentinel.destroyForcibly().onExit().join());
+        servers.forEach(RedisServer::close);
+    }
+}

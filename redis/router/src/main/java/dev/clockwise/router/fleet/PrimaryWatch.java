@@ -1,0 +1,128 @@
+package dev.clockwise.router.fleet;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeObserver;
+import dev.clockwise.router.node.RedisProtocol;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices that a node's address leads to another server, or should: its server has become a replica, has gone silent, or has
+ * a new run id. Then the connections to the old server end in all event loops. Thread-safe.
+ */
+final class PrimaryWatch {
+
+    private static final String REPLICA = "it is a replica: let its address lead to the primary";
+
+    private final Collection<FleetLoop> loops;
+    private final Set<Endpoint> asked = ConcurrentHashMap.newKeySet();
+
+    /** The collection may be filled later, before any loop connects. */
+    PrimaryWatch(Collection<FleetLoop> loops) {
+        this.loops = loops;
+    }
+
+    /** Refuses a replica. A name may lead to the old primary for a while after a failover. */
+    static void greet(Handshake handshake) {
+        CompletableFuture<?> unused = InternalCommand.send(
+                        handshake::send, InternalCommand.frame("INFO", "replication"))
+                .thenAccept(info -> {
+                    if (isReplica(info)) {
+                        handshake.refuse(REPLICA);
+                    }
+                });
+    }
+
+    private static boolean isReplica(Object info) {
+        return info.toString().contains("role:slave");
+    }
+
+    /**
+     * Asks for the role over a connection that serves.
+     *
+     * @param refusedWrite whether the server has answered READONLY. That decides if it does not report its role
+     */
+    void check(NodeConnection connection, boolean refusedWrite) {
+        Node node = connection.node();
+        if (connection.isReady() && asked.add(Endpoint.of(node))) {
+            String run = connection.runId();
+            CompletableFuture<?> unused = InternalCommand.send(connection, "INFO", "replication")
+                    .whenComplete((info, problem) -> {
+                        asked.remove(Endpoint.of(node));
+                        if (problem == null
+                                ? isReplica(info)
+                                : refusedWrite
+                                        && InternalCommand.Failed.of(problem).wasAnswered()) {
+                            disconnect(node, REPLICA, each -> each.runId().equals(run));
+                        }
+                    });
+        }
+    }
+
+    private void disconnect(Node node, String why, Predicate<NodeConnection> which) {
+        for (FleetLoop loop : loops) {
+            loop.loop().execute(() -> loop.disconnect(node, why, which));
+        }
+    }
+
+    /** Hears of the shared connections of a loop, and passes all on. Only the first loop compares run ids. */
+    NodeObserver observer(FleetLoop loop, boolean first, NodeObserver next) {
+        Map<Endpoint, String> runs = new HashMap<>();
+        return new NodeObserver() {
+            @Override
+            public void connected(Node node) {
+                next.connected(node);
+                for (NodeConnection connection : first ? loop.shared(node) : List.<NodeConnection>of()) {
+                    if (connection.isReady() && connection.protocol() == RedisProtocol.RESP2) {
+                        compareRun(node, runs.put(Endpoint.of(node), connection.runId()), connection.runId());
+                    }
+                }
+            }
+
+            @Override
+            public void readOnly(Node node) {
+                loop.shared(node).forEach(connection -> check(connection, true));
+            }
+
+            @Override
+            public void silent(Node node) {
+                disconnect(node, "it has stopped answering", NodeConnection::isBlocked);
+            }
+
+            @Override
+            public void busy(Node node) {
+                next.busy(node);
+            }
+
+            @Override
+            public void broke(Node node, String why) {
+                next.broke(node, why);
+            }
+
+            @Override
+            public void refused(Node node, String why) {
+                next.refused(node, why);
+            }
+        };
+    }
+
+    private void compareRun(Node node, @Nullable String before, String now) {
+        if (before != null && !before.equals(now) && !before.equals(Handshake.UNKNOWN_RUN)) {
+            disconnect(
+                    node,
+                    "its address leads to another server now",
+                    each -> each.runId().equals(before));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.clockwise.router.node;
+
+import dev.clockwise.Node;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A primary that Sentinels watch: {@code redis-sentinel://USER:PASSWORD@HOST:PORT,HOST:PORT/NAME}. The login is that of the
+ * Redis servers. The options {@code sentinel-user} and {@code sentinel-password} give that of the Sentinels. Immutable.
+ *
+ * @param sentinels sorted, each with its login
+ * @param name what they call the primary
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public record SentinelAddress(List<NodeAddress> sentinels, String name) {
+
+    private static final int SENTINEL_PORT = 26_379;
+    private static final int MOST = 16;
+    private static final Pattern SCHEME = Pattern.compile("(?i)(rediss?)-sentinel://");
+    private static final Pattern PARTS = Pattern.compile(
+            "(?<login>[^/?#]*@)?(?<hosts>[^/?#@]+)/(?<name>[\\w.:-]{1,200})(?:\\?(?<options>[^#@\\s]*))?");
+    private static final Pattern OPTION = Pattern.compile("sentinel-(user|password)=([^/?]+)");
+
+    /** The address of a node with such a text; null if it has another scheme. */
+    static @Nullable NodeAddress read(Node node, String text) {
+        Matcher scheme = SCHEME.matcher(text);
+        if (!scheme.lookingAt()) {
+            return null;
+        }
+        Matcher parts = PARTS.matcher(text.substring(scheme.end()));
+        if (!parts.matches() || node.address() == null) {
+            throw refused(
+                    node,
+                    "write redis-sentinel://HOST:PORT,HOST:PORT/NAME as its address; " + NodeAddress.ENCODE_LOGIN);
+        }
+        String[] hosts = parts.group("hosts").split(",", -1);
+        if (hosts.length > MOST) {
+            throw refused(node, "name at most " + MOST + " Sentinels (was " + hosts.length + ")");
+        }
+        String prefix = scheme.group(1) + "://";
+        String login = sentinelLogin(node, parts.group("options"));
+        List<NodeAddress> sentinels = new ArrayList<>();
+        for (String host : hosts) {
+            String server = host.matches(".*:[0-9]+") ? host : host + ":" + SENTINEL_PORT;
+            sentinels.add(NodeAddress.of(node.withAddress(prefix + login + server)));
+        }
+        sentinels.sort(Comparator.comparing(NodeAddress::toString));
+        NodeAddress first = NodeAddress.of(node.withAddress(
+                prefix + (parts.group("login") == null ? "" : parts.group("login")) + sentinels.get(0)));
+        return new NodeAddress(
+                first.host(),
+                first.port(),
+                first.tls(),
+                first.user(),
+                first.password(),
+                new SentinelAddress(sentinels.stream().distinct().toList(), parts.group("name")));
+    }
+
+    private static String sentinelLogin(Node node, @Nullable String options) {
+        Map<String, String> login = new HashMap<>();
+        for (String text : options == null ? new String[0] : options.split("&", -1)) {
+            Matcher option = OPTION.matcher(text);
+            if (!option.matches()) {
+                throw refused(node, "its only options are sentinel-password and sentinel-user; write & in them as %26");
+            }
+            login.put(option.group(1), option.group(2));
+        }
+        if (!login.isEmpty() && !login.containsKey("password")) {
+            throw refused(node, "add sentinel-password to sentinel-user");
+        }
+        return login.isEmpty() ? "" : login.getOrDefault("user", "") + ":" + login.get("password") + "@";
+    }
+
+    private static IllegalArgumentException refused(Node node, String remedy) {
+        String whose = node.address() == null ? "a node without an address" : "node " + node.quotedId();
+        return new IllegalArgumentException(
+                "the Sentinels of " + whose + " cannot be read: " + remedy + "; nothing was changed");
+    }
+
+    /** The Sentinels and the name, without secrets. */
+    @Override
+    public String toString() {
+        return sentinels.stream().map(NodeAddress::toString).collect(Collectors.joining(",", "", "/" + name));
+    }
+}

@@ -1,0 +1,135 @@
+package dev.clockwise.router.node;
+
+import dev.clockwise.Node;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The connection to one Sentinel. It carries that Sentinel's events, and questions about one primary. Used in one event loop. */
+final class SentinelLink implements PushListener {
+
+    /** Where a Sentinel believes the primary is. The epoch rises with each failover. */
+    record Answer(String host, int port, long epoch) {}
+
+    private final NodeAddress address;
+    private final String name;
+    private final Dialer dialer;
+    private final BiConsumer<String, String> events;
+    private @Nullable NodeConnection connection;
+    private CompletableFuture<Answer> asked =
+            CompletableFuture.failedFuture(new IllegalStateException("not asked yet"));
+
+    /** {@code events} gets the channel and the text of each event. */
+    SentinelLink(NodeAddress address, String name, Dialer dialer, BiConsumer<String, String> events) {
+        this.address = address;
+        this.name = name;
+        this.dialer = dialer;
+        this.events = events;
+    }
+
+    /** Asks, unless the last question is still open. */
+    CompletableFuture<Answer> ask() {
+        if (asked.isDone()) {
+            NodeConnection open = open();
+            // The leader of a failover has the new epoch early. Until the end, only the second reply has the new
+            // address.
+            asked = InternalCommand.send(open, "SENTINEL", "MASTER", name)
+                    .thenCombine(
+                            InternalCommand.send(open, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name),
+                            SentinelLink::answer);
+        }
+        return asked;
+    }
+
+    private NodeConnection open() {
+        NodeConnection open = connection;
+        if (open == null || open.isClosed()) {
+            String login = NodeAddress.text(
+                    address.toString(),
+                    address.tls(),
+                    Objects.requireNonNullElse(address.user(), ""),
+                    Objects.requireNonNullElse(address.password(), ""));
+            NodeConnection fresh = NodeConnection.exclusive(
+                    Node.of("Sentinel").withAddress(login), RedisProtocol.RESP3, dialer, any -> 0, id -> {});
+            fresh.listen(this);
+            CompletableFuture<?> unused = InternalCommand.send(fresh, "PSUBSCRIBE", "*")
+                    .exceptionally(problem -> {
+                        InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+                        if (failed.wasAnswered()) {
+                            events.accept(SentinelGroup.DEAF, address + " (" + Failure.shown(failed.error()) + ")");
+                        }
+                        return new Value.Nothing();
+                    });
+            connection = fresh;
+            return fresh;
+        }
+        return open;
+    }
+
+    private static Answer answer(Value master, Value server) {
+        List<String> fields = words(master);
+        List<String> at = words(server);
+        return new Answer(
+                at.get(0), Integer.parseInt(at.get(1)), Long.parseLong(fields.get(fields.indexOf("config-epoch") + 1)));
+    }
+
+    private static List<String> words(Value reply) {
+        return ((Value.Values) reply).values().stream().map(Object::toString).toList();
+    }
+
+    /** Whether a Sentinel was reached, and has refused. */
+    static boolean isRefusal(Throwable problem) {
+        InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
+        return failed.wasAnswered() || isLogin(failed.error());
+    }
+
+    private static boolean isLogin(String error) {
+        return error.contains("NOAUTH") || error.contains("WRONGPASS");
+    }
+
+    /** Why it gave no answer, with the remedy. */
+    String why(Throwable problem) {
+        String error = InternalCommand.Failed.of(problem).error();
+        if (isLogin(error)) {
+            return address + " refuses the login: add ?sentinel-password=PASSWORD to the address, or correct it";
+        }
+        if (error.contains("No such master")) {
+            return address + " watches no primary named " + name + ": see SENTINEL MASTERS";
+        }
+        if (error.startsWith("ERR unknown command")) {
+            return address + " is no Sentinel";
+        }
+        int cause = error.indexOf('(');
+        return address + ": "
+                + (cause < 0 ? error : error.substring(cause + 1, Math.max(cause + 1, error.lastIndexOf(')'))));
+    }
+
+    @Override
+    public boolean pushed(ByteBuf message) {
+        List<String> words = words(ValueParser.parse(message));
+        if (words.get(0).equals("psubscribe")) {
+            return true;
+        }
+        message.release();
+        if (words.get(0).equals("pmessage")) {
+            events.accept(words.get(2), words.get(3));
+        }
+        return false;
+    }
+
+    @Override
+    public void over(String why) {
+        // The next question connects again.
+    }
+
+    void close() {
+        if (connection != null) {
+            connection.abort();
+        }
+    }
+}

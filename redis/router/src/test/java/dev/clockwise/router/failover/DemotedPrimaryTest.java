@@ -1,0 +1,125 @@
+package dev.clockwise.router.failover;
+
+import static dev.clockwise.router.testing.OnTwoServers.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node behind a name or a virtual address, which leads to another server after a failover. A proxy stands in for it. */
+@Tag("long")
+class DemotedPrimaryTest {
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private RedisServer old;
+    private RedisServer successor;
+    private FaultProxy address;
+
+    @BeforeEach
+    void start() throws Exception {
+        old = RedisServer.start();
+        successor = RedisServer.start();
+        address = FaultProxy.start(old.port());
+    }
+
+    @AfterEach
+    void stop() {
+        address.close();
+        old.close();
+        successor.close();
+    }
+
+    private static String ask(RedisServer server, String line) throws IOException {
+        try (TestClient talk = server.connect()) {
+            return talk.ask(line);
+        }
+    }
+
+    @Test
+    void aRefusedWriteEndsTheConnectionsOfAllLoops() throws Exception {
+        try (TestFleet fleet = TestFleet.of(
+                        folder,
+                        List.of(address.port()),
+                        Duration.ofSeconds(30),
+                        options -> options.withChecks(new Checks(null, 3, 3)));
+                TestClient writer = fleet.talk();
+                TestClient reader = fleet.talk()) {
+            writer.ask("SET k old");
+            assertThat(reader.ask("GET k")).endsWith("old\r\n");
+            ask(successor, "SET k new");
+            ask(old, "REPLICAOF 127.0.0.1 " + successor.port());
+            address.target(successor.port());
+
+            assertThat(writer.ask("SET k late")).startsWith("-READONLY");
+
+            eventually(() -> assertThat(writer.ask("SET k newer")).isEqualTo("+OK\r\n"));
+            eventually(() -> assertThat(ask(old, "CLIENT LIST")).doesNotContain("name=test"));
+            assertThat(reader.ask("GET k")).endsWith("newer\r\n");
+        }
+    }
+
+    @Test
+    void aReplicaIsDownUntilTheAddressLeadsToAPrimary() throws Exception {
+        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
+                TestClient reader = fleet.talk()) {
+            assertThat(reader.ask("GET k")).isEqualTo("$-1\r\n");
+            ask(old, "REPLICAOF 127.0.0.1 " + successor.port());
+
+            eventually(() ->
+                    assertThat(reader.ask("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
+            address.target(successor.port());
+
+            eventually(() -> assertThat(reader.ask("SET k v")).isEqualTo("+OK\r\n"));
+        }
+    }
+
+    @Test
+    void blockedCommandsEndWhenTheirServerGoesSilent() throws Exception {
+        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()), Duration.ofSeconds(1));
+                TestClient first = fleet.talk();
+                TestClient second = fleet.talk()) {
+            first.send("BLPOP", "jobs", "0");
+            second.send("XREAD", "BLOCK", "0", "STREAMS", "events", "$");
+            eventually(() -> assertThat(ask(old, "INFO clients")).contains("blocked_clients:2"));
+
+            old.signal("STOP");
+
+            assertThat(first.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("it has stopped answering");
+            assertThat(second.read()).asString().startsWith("-OUTCOMEUNKNOWN");
+        }
+    }
+
+    @Test
+    void blockedCommandsEndWhenTheAddressLeadsToAnotherServer() throws Exception {
+        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
+                TestClient blocked = fleet.talk();
+                TestClient direct = old.connect()) {
+            blocked.send("BLPOP", "jobs", "0");
+            eventually(() -> assertThat(direct.ask("INFO clients")).contains("blocked_clients:1"));
+            fleet.awaitDone("a");
+
+            address.target(successor.port());
+            for (String line : direct.ask("CLIENT LIST").split("\n", -1)) {
+                if (line.contains("name=test") && !line.contains("cmd=blpop")) {
+                    direct.ask("CLIENT KILL ID " + line.replaceFirst("^id=(\\d+).*", "$1"));
+                }
+            }
+
+            assertThat(blocked.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("leads to another server");
+        }
+    }
+}
