@@ -34,6 +34,11 @@
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-router</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-testkit</artifactId>
       <scope>test</scope>
     </dependency>

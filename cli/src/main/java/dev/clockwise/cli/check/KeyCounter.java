@@ -54,7 +54,8 @@ final class KeyCounter {
     KeyCounter(Placement placement) {
         this.placement = placement;
         this.prefixes = new Prefixes(placement.keyHash());
-        boolean isTagged = placement.keyHash().tag() != null;
+        boolean isTagged = placement.keyHash().tag() != null
+                || !placement.keyHash().tagPrefixes().isEmpty();
         this.distinctParts = isTagged ? UltraLogLog.create(DISTINCT_PRECISION) : distinct;
         this.heavyParts = isTagged ? new ItemsSketch<>(ENTRIES) : heavyKeys;
     }
@@ -98,7 +99,7 @@ final class KeyCounter {
         return new KeyReport(
                 accesses,
                 different,
-                placement.keyHash().tag() != null,
+                heavyParts != heavyKeys,
                 estimate(distinctParts, different),
                 heaviest(heavyParts).stream().findFirst().orElse(null),
                 ring,

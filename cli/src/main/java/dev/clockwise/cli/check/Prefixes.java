@@ -22,7 +22,7 @@ final class Prefixes {
      * The prefixes of keys of this hash; where it knows no hash tags, what stands in braces is looked at all the same.
      */
     Prefixes(PositionHash keyHash) {
-        this.tags = keyHash.tag() == null ? keyHash.withTag(HashTag.BRACES) : keyHash;
+        this.tags = PositionHash.NATIVE.withTag(keyHash.tag() == null ? HashTag.BRACES : keyHash.tag());
     }
 
     /** Gives each part of the key that is a range of bytes, the shortest first, none of them the whole key. */

@@ -98,6 +98,14 @@ final class ExplainText {
 
     /** Which bytes of the key were hashed, where the rule has a hash tag. */
     private void printPart(PositionHash hash, byte[] key) {
+        int prefix = hash.tagPrefixLength(key, 0, key.length);
+        if (prefix > 0) {
+            row(
+                    "hashed",
+                    "\"" + Wording.key(key, 0, prefix)
+                            + "\" (a tag prefix: all keys that begin with it stay together)");
+            return;
+        }
         if (hash.tag() == null) {
             return;
         }

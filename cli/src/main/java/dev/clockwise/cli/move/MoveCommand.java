@@ -1,5 +1,7 @@
 package dev.clockwise.cli.move;
 
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeTrustOption;
@@ -165,7 +167,7 @@ public final class MoveCommand implements Callable<Integer> {
                 Preflight preflight = Phase.of(
                                 terminal, "checking the servers", () -> preflight(source, present, after))
                         .with(goal.findings(present, wanted, source))
-                        .with(lostTag(present.topology(), after));
+                        .with(partedKeys(present.topology(), after));
                 preflight = noSave ? preflight.withoutSaving() : preflight;
                 if (!accepts(preflight, options.throttle())) {
                     return notMoved(origin, preflight);
@@ -222,6 +224,37 @@ public final class MoveCommand implements Callable<Integer> {
                                 "tags",
                                 "keys such as {u}:1 and {u}:2 would no longer stay together: keep the tag, as in --placement '{ type: slots, tag: \"{}\" }'"))
                 : List.of();
+    }
+
+    /** Commands on several keys that work now may get CROSSNODE after the move. */
+    private static List<Finding> partedKeys(Topology before, Topology after) {
+        List<Finding> findings = new ArrayList<>(lostTag(before, after));
+        List<String> lost = new ArrayList<>(tagPrefixes(before));
+        lost.removeAll(tagPrefixes(after));
+        if (!lost.isEmpty()) {
+            findings.add(new Finding(
+                    Finding.Level.RISK,
+                    "tags",
+                    "keys that begin with " + Wording.list(lost, 3)
+                            + " may no longer stay together: keep that in tagPrefixes"));
+        }
+        if (activeNodes(before) == 1 && activeNodes(after) > 1) {
+            findings.add(
+                    new Finding(
+                            Finding.Level.WARNING,
+                            "one-node",
+                            "one node accepts any keys in a command or transaction, but several need a common tag, or answer CROSSNODE: see docs/frameworks.md first"));
+        }
+        return findings;
+    }
+
+    private static List<String> tagPrefixes(Topology topology) {
+        Placement placement = Placement.of(topology);
+        return placement.hasPositions() ? placement.keyHash().tagPrefixes() : List.of();
+    }
+
+    private static long activeNodes(Topology topology) {
+        return topology.nodes().stream().filter(Node::isActive).count();
     }
 
     private static boolean joinsTags(Topology topology) {

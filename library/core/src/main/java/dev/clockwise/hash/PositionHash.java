@@ -5,13 +5,16 @@ import dev.clockwise.Space;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How bytes become a position: a hash function, the cut of its digest, and the space whose size the number is taken
- * modulo; for keys, also the hash tag that names the part which is hashed, and the prefix that is hashed before it, if
+ * modulo; for keys, also the hash tag and the tag prefixes that name the part which is hashed, and the prefix that is hashed before it, if
  * there are any; and whether positions are in the order of signed numbers.
  *
  * <p>Two placements can be compared exactly when their keys have equal position hashes. Immutable and thread-safe. O(length) a call; allocates nothing for {@linkplain HashFunction#isNumeric() numeric} functions in
@@ -21,7 +24,7 @@ public final class PositionHash {
 
     /** XXH3-64 of the bytes, whole: the key hash of native placements. */
     public static final PositionHash NATIVE = new PositionHash(
-            HashFunction.XXH3_64, DigestCut.whole(HashFunction.XXH3_64), Space.BITS_64, null, "", false);
+            HashFunction.XXH3_64, DigestCut.whole(HashFunction.XXH3_64), Space.BITS_64, null, null, "", false);
 
     /** The slot of a key in Redis Cluster: CRC-16 of its part in braces, or of the whole key, modulo 16384. */
     public static final PositionHash REDIS_CLUSTER =
@@ -31,6 +34,10 @@ public final class PositionHash {
     private final DigestCut cut;
     private final Space space;
     private final @Nullable HashTag tag;
+
+    /** Null where there are none, so that such lookups skip them with one test. */
+    private final @Nullable TagPrefixes tagPrefixes;
+
     private final String prefix;
     private final boolean signed;
 
@@ -60,11 +67,18 @@ public final class PositionHash {
     private final boolean plainXxh3;
 
     private PositionHash(
-            HashFunction function, DigestCut cut, Space space, @Nullable HashTag tag, String prefix, boolean signed) {
+            HashFunction function,
+            DigestCut cut,
+            Space space,
+            @Nullable HashTag tag,
+            @Nullable TagPrefixes tagPrefixes,
+            String prefix,
+            boolean signed) {
         this.function = function;
         this.cut = cut;
         this.space = space;
         this.tag = tag;
+        this.tagPrefixes = tagPrefixes;
         this.prefix = prefix;
         this.signed = signed;
         this.prefixBytes = prefix.getBytes(StandardCharsets.UTF_8);
@@ -94,7 +108,7 @@ public final class PositionHash {
             throw new IllegalArgumentException("digest cut must lie within the " + function.digestBytes() + " bytes of "
                     + function + " (was offset " + cut.offset() + ", bytes " + cut.bytes() + ")");
         }
-        return new PositionHash(function, cut, space, null, "", false);
+        return new PositionHash(function, cut, space, null, null, "", false);
     }
 
     /** The whole digest of {@code function}, modulo the size of {@code space}. */
@@ -104,17 +118,29 @@ public final class PositionHash {
 
     /** This hash with keys hashed by the part that {@code tag} encloses; with whole keys where it is null. */
     public PositionHash withTag(@Nullable HashTag tag) {
-        return new PositionHash(function, cut, space, tag, prefix, signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
+    }
+
+    /**
+     * This hash with key prefixes that each count as one hash tag. A key that begins with one is hashed by that prefix
+     * alone, whatever tag it has. The longest prefix wins. Their order does not matter.
+     *
+     * @throws IllegalArgumentException if there are more than 64, or one is not 1 to 128 characters of printable ASCII
+     *     without blanks
+     */
+    public PositionHash withTagPrefixes(Collection<String> prefixes) {
+        return new PositionHash(
+                function, cut, space, tag, prefixes.isEmpty() ? null : TagPrefixes.of(prefixes), prefix, signed);
     }
 
     /** This hash modulo the size of another space. */
     public PositionHash withSpace(Space space) {
-        return new PositionHash(function, cut, space, tag, prefix, false).withSigned(signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, false).withSigned(signed);
     }
 
     /** This hash with a prefix that is hashed before each key, or its part; with none where it is empty. */
     public PositionHash withPrefix(String prefix) {
-        return new PositionHash(function, cut, space, tag, prefix, signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
     }
 
     /**
@@ -127,7 +153,7 @@ public final class PositionHash {
             throw new IllegalArgumentException(
                     "signed positions need a space whose size is a power of two from 2 (was " + space + ")");
         }
-        return new PositionHash(function, cut, space, tag, prefix, signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
     }
 
     /** The hash function. */
@@ -148,6 +174,16 @@ public final class PositionHash {
     /** The hash tag of keys; null where the whole key is hashed. */
     public @Nullable HashTag tag() {
         return tag;
+    }
+
+    /** The key prefixes that each count as one hash tag, sorted. */
+    public List<String> tagPrefixes() {
+        return tagPrefixes == null ? List.of() : tagPrefixes.texts;
+    }
+
+    /** The length of the tag prefix by which the key that is a range of bytes is hashed; 0 if it has none. */
+    public int tagPrefixLength(byte[] bytes, int offset, int length) {
+        return tagPrefixes == null ? 0 : tagPrefixes.match(bytes, offset, length);
     }
 
     /** What is hashed before each key, or its part; empty where nothing is. */
@@ -201,6 +237,10 @@ public final class PositionHash {
 
     /** The part that is hashed of the key that is a range of bytes. O(length). */
     public HashedPart hashedPart(byte[] bytes, int offset, int length) {
+        int prefixed = tagPrefixLength(bytes, offset, length);
+        if (prefixed > 0) {
+            return new HashedPart(offset, prefixed);
+        }
         if (tag == null) {
             return new HashedPart(offset, length);
         }
@@ -229,6 +269,10 @@ public final class PositionHash {
      * integer; in a wide space, the lower 64 bits of the position.
      */
     public long positionAsLong(byte[] bytes, int offset, int length) {
+        int prefixed = tagPrefixLength(bytes, offset, length);
+        if (prefixed > 0) {
+            return partNarrow(bytes, offset, prefixed);
+        }
         if (tag == null) {
             return partNarrow(bytes, offset, length);
         }
@@ -314,22 +358,24 @@ public final class PositionHash {
                 && cut.equals(hash.cut)
                 && space.equals(hash.space)
                 && Objects.equals(tag, hash.tag)
+                && tagPrefixes().equals(hash.tagPrefixes())
                 && prefix.equals(hash.prefix)
                 && signed == hash.signed;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(function, cut, space, tag, prefix, signed);
+        return Objects.hash(function, cut, space, tag, tagPrefixes(), prefix, signed);
     }
 
     /**
-     * {@code function[offset:bytes:order] mod size}, then {@code signed}, the tag and the prefix where they are, for
+     * {@code function[offset:bytes:order] mod size}, then {@code signed}, the tag, the tag prefixes and the prefix where they are, for
      * people and canonical texts.
      */
     @Override
     public String toString() {
         return function + "[" + cut + "] mod " + space + (signed ? " signed" : "") + (tag == null ? "" : " tag " + tag)
+                + tagPrefixes().stream().map(each -> " tag-prefix " + each).collect(Collectors.joining())
                 + (prefix.isEmpty() ? "" : " prefix " + prefix);
     }
 }

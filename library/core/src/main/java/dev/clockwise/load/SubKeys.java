@@ -5,6 +5,7 @@ import dev.clockwise.hash.HashedPart;
 import dev.clockwise.hash.PositionHash;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -24,7 +25,9 @@ public final class SubKeys {
     private final int count;
     private final PositionHash tagged;
 
-    private SubKeys(int count, HashTag tag) {
+    private final PositionHash prefixed;
+
+    private SubKeys(int count, HashTag tag, PositionHash prefixed) {
         if (count < 1 || count > MAX_COUNT) {
             throw new IllegalArgumentException("a key must have 1 to " + MAX_COUNT + " sub-keys (was " + count
                     + "): about four for each node is usual");
@@ -35,6 +38,7 @@ public final class SubKeys {
                             + "): choose other characters");
         }
         this.count = count;
+        this.prefixed = prefixed;
         this.tagged = PositionHash.NATIVE.withTag(tag);
     }
 
@@ -44,7 +48,7 @@ public final class SubKeys {
      * @throws IllegalArgumentException if the count is not from 1 to {@link #MAX_COUNT}
      */
     public static SubKeys of(int count) {
-        return new SubKeys(count, HashTag.BRACES);
+        return new SubKeys(count, HashTag.BRACES, PositionHash.NATIVE);
     }
 
     /**
@@ -53,7 +57,23 @@ public final class SubKeys {
      * @throws IllegalArgumentException if the names of the parts use one of its characters
      */
     public SubKeys withTag(HashTag tag) {
-        return new SubKeys(count, tag);
+        return new SubKeys(count, tag, prefixed);
+    }
+
+    /**
+     * The same for a topology with {@linkplain PositionHash#withTagPrefixes tag prefixes}. A name that would begin with
+     * one also gets {@code #i#part} in front. So a key's parts get new names when a prefix of it is added.
+     *
+     * @throws IllegalArgumentException if a prefix begins with {@code #}, or is not valid
+     */
+    public SubKeys withTagPrefixes(Collection<String> prefixes) {
+        for (String prefix : prefixes) {
+            if (prefix.startsWith("#")) {
+                throw new IllegalArgumentException(
+                        "a tag prefix of sub-keys must not begin with # (was " + prefix + "): choose another");
+            }
+        }
+        return new SubKeys(count, Objects.requireNonNull(tagged.tag()), PositionHash.NATIVE.withTagPrefixes(prefixes));
     }
 
     /** How many parts a key has. */
@@ -73,7 +93,12 @@ public final class SubKeys {
         byte[] name = Arrays.copyOf(key, key.length + mark.length);
         System.arraycopy(mark, 0, name, end, mark.length);
         System.arraycopy(key, end, name, end + mark.length, key.length - end);
-        return name;
+        if (prefixed.tagPrefixLength(name, 0, name.length) == 0) {
+            return name;
+        }
+        byte[] outside = Arrays.copyOf(mark, mark.length + name.length);
+        System.arraycopy(name, 0, outside, mark.length, name.length);
+        return outside;
     }
 
     /** The name of one part of a text key; see {@link #name(byte[], int)}. */

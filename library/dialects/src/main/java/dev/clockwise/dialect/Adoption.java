@@ -126,7 +126,8 @@ public final class Adoption {
         // Positions of the whole space, modulo a multiple of the table's size, are the same modulo that size.
         requireDivides(hash, count);
         PositionHash slots = PositionHash.of(hash.function(), hash.cut(), Space.modulus(count))
-                .withTag(hash.tag());
+                .withTag(hash.tag())
+                .withTagPrefixes(hash.tagPrefixes());
         return slots(topology, slots, (int) count, slot -> residues.owner(residues.cellAt(slot)));
     }
 
@@ -154,9 +155,12 @@ public final class Adoption {
         PositionHash before = table.keyHash();
         PositionHash after = slots.keyHash();
         BigInteger count = after.space().size();
-        boolean same = before.withTag(null).equals(PositionHash.of(before.function(), before.cut(), before.space()))
+        boolean same = before.withTag(null)
+                        .withTagPrefixes(List.of())
+                        .equals(PositionHash.of(before.function(), before.cut(), before.space()))
                 && after.equals(PositionHash.of(before.function(), before.cut(), after.space())
-                        .withTag(before.tag()));
+                        .withTag(before.tag())
+                        .withTagPrefixes(before.tagPrefixes()));
         boolean isTable = table.ownership() instanceof Residues residues
                 && count.compareTo(BigInteger.valueOf(SlotTableRule.MAX_SLOTS)) <= 0
                 && count.mod(BigInteger.valueOf(residues.modulus())).signum() == 0;

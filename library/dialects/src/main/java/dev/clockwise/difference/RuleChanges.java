@@ -192,6 +192,13 @@ final class RuleChanges {
                     after.tag() == null ? "whole keys" : "the part in " + after.tag(),
                     topology(() -> maker.of(before.withTag(after.tag()))));
         }
+        if (!before.tagPrefixes().equals(after.tagPrefixes())) {
+            candidates.add(
+                    Aspect.TAG,
+                    "tag prefixes " + before.tagPrefixes(),
+                    "tag prefixes " + after.tagPrefixes(),
+                    topology(() -> maker.of(before.withTagPrefixes(after.tagPrefixes()))));
+        }
         if (!before.prefix().equals(after.prefix())) {
             candidates.add(
                     Aspect.PREFIX,
@@ -206,6 +213,7 @@ final class RuleChanges {
                     "keys by " + ChangeText.hash(after),
                     topology(() -> maker.of(PositionHash.of(after.function(), after.cut(), before.space())
                             .withTag(before.tag())
+                            .withTagPrefixes(before.tagPrefixes())
                             .withPrefix(before.prefix())
                             .withSigned(before.isSigned()))));
         }
@@ -235,6 +243,7 @@ final class RuleChanges {
                             .withSpace(keysAfter.space())
                             .withKeyHash(keysAfter
                                     .withTag(keys.tag())
+                                    .withTagPrefixes(keys.tagPrefixes())
                                     .withPrefix(keys.prefix())
                                     .withSigned(keys.isSigned()))));
         }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Keys to count or to try where the user gives none, all of one form. Immutable, but for the bytes, which nobody
@@ -40,8 +41,7 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
     }
 
     /**
-     * Keys by which two hashes of keys may differ though plain ones do not: keys that are not ASCII, and keys with the
-     * hash tag of one of the two. None where the hashes are equal.
+     * Keys by which two hashes of keys may differ though plain ones do not: keys that are not ASCII, and keys with the hash tag or a tag prefix of one of the two. None where the hashes are equal.
      */
     public static List<TrialKeys> telling(Placement left, Placement right) {
         PositionHash a = left.keyHash();
@@ -57,6 +57,9 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
                 tags.add(hash.tag());
             }
         }
+        Stream.concat(a.tagPrefixes().stream(), b.tagPrefixes().stream())
+                .distinct()
+                .forEach(prefix -> all.add(of(OTHERS, i -> prefix + i)));
         for (HashTag tag : tags) {
             all.add(of(OTHERS, i -> tag.open() + "user:" + i + tag.close() + ":a"));
             all.add(of(OTHERS, i -> "" + tag.open() + tag.close() + "user:" + i + tag.close()));

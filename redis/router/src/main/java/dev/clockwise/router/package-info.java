@@ -1,5 +1,6 @@
 /**
- * The router. {@link dev.clockwise.router.Router} is its entry point for Java programs; module {@code server} puts it on a port.
+ * The router. {@link dev.clockwise.router.Router} and {@link dev.clockwise.router.LocalRouter} are its entry points for Java
+ * programs; module {@code server} puts it on a public port.
  *
  * <p>Each package knows only those before it: {@code node} (one connection), {@code fence} (a step of its handshake),
  * {@code fleet} (all nodes, the topology), {@code client} (requests, order of replies), {@code route} (who serves a key),

@@ -2,6 +2,7 @@ package dev.clockwise.server;
 
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.redis.Compatibility;
 import dev.clockwise.server.document.Cluster;
 import dev.clockwise.server.document.Pem;
 import dev.clockwise.server.document.ServerDocument;
@@ -78,7 +79,7 @@ public final class Server implements AutoCloseable {
                 cluster.users(),
                 cluster.allow(),
                 tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()),
-                cluster.together());
+                new Compatibility(cluster.together(), cluster.splitTransactions(), cluster.exactSubscribers()));
         return new RedisListenerOptions(
                 cluster.name(),
                 cluster.listen(),
@@ -98,7 +99,8 @@ public final class Server implements AutoCloseable {
                 .withConnectTimeout(cluster.timeouts().connect())
                 .withReplyTimeout(cluster.timeouts().reply());
         Path ca = cluster.nodesCa();
-        return ca == null ? options : options.withTls(NodeTrust.in(ca));
+        Pem own = cluster.nodesCertificate();
+        return ca == null && own == null ? options : options.withTls(NodeTrust.of(ca, own));
     }
 
     /** What is served, in the order of the document. */

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.redis.Compatibility;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.FrontOptions;
@@ -193,7 +193,7 @@ class TlsTest {
                                 FleetOptions.of(NodeOptions.of("test")),
                                 FailurePolicy.STAND_IN_LIFE,
                                 new FrontOptions(
-                                        ClientLimits.DEFAULT, List.of(), List.of(), tls, MultiKeyRule.SAME_TAG),
+                                        ClientLimits.DEFAULT, List.of(), List.of(), tls, Compatibility.DEFAULT),
                                 HotKeyOptions.DEFAULT))) {
             int port = listener.address().getPort();
             Files.copy(FILES.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);

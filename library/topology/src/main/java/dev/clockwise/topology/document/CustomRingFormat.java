@@ -59,6 +59,7 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
                 "points",
                 "count",
                 "tag",
+                "tagPrefixes",
                 "keyPrefix",
                 "positions",
                 "boundary",
@@ -75,8 +76,9 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
     public RingRule read(OptionReader options) {
         Space space = options.space();
         RingRule ring = hasGivenPoints(options) ? readGiven(options, space) : readLabelled(options, space);
-        PositionHash keys =
-                readKeyHash(options, ring.keyHash()).withTag(options.tag()).withPrefix(options.text("keyPrefix", ""));
+        PositionHash keys = options.withTagPrefixes(readKeyHash(options, ring.keyHash()))
+                .withTag(options.tag())
+                .withPrefix(options.text("keyPrefix", ""));
         Value positions = options.find("positions");
         boolean signed =
                 positions != null && positions.word("positions", POSITIONS).equals(SIGNED);
@@ -184,7 +186,7 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
             options.integer("points", ring.points());
             options.text("count", ring.count().toString(), WeightCount.PER_WEIGHT.toString());
         }
-        options.tag(ring.keyHash().tag());
+        options.tags(ring.keyHash());
         options.text("keyPrefix", ring.keyHash().prefix(), "");
         if (ring.keyHash().isSigned()) {
             options.text("positions", SIGNED);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class OptionReader {
 
     /** The options of a placement's key hash. */
-    private static final List<String> POSITION_HASH = List.of("hash", "cut", "space", "tag");
+    private static final List<String> POSITION_HASH = List.of("hash", "cut", "space", "tag", "tagPrefixes");
 
     private static final List<String> CUT_FIELDS = List.of("offset", "bytes", "order");
 
@@ -96,10 +96,23 @@ final class OptionReader {
                 .orElseThrow();
     }
 
-    /** The options hash, cut, space and tag; {@link PositionHash#NATIVE} where they are left out. */
+    /** The options hash, cut, space, tag and tagPrefixes; {@link PositionHash#NATIVE} where they are left out. */
     PositionHash positionHash() {
         HashFunction function = function("hash", HashFunction.XXH3_64);
-        return PositionHash.of(function, cut("cut", function), space()).withTag(tag());
+        return withTagPrefixes(
+                PositionHash.of(function, cut("cut", function), space()).withTag(tag()));
+    }
+
+    /** A key hash with the option tagPrefixes. */
+    PositionHash withTagPrefixes(PositionHash hash) {
+        Value value = options.find("tagPrefixes");
+        if (value == null) {
+            return hash;
+        }
+        List<String> prefixes = value.sequence("tagPrefixes").items().stream()
+                .map(item -> item.text("a tag prefix"))
+                .toList();
+        return check("tagPrefixes", () -> hash.withTagPrefixes(prefixes));
     }
 
     /** The option tag; none where it is left out. */

@@ -7,7 +7,6 @@ import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import java.math.BigDecimal;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the options of a placement as {@link OptionReader} reads them. Not thread-safe. */
 final class OptionWriter {
@@ -53,18 +52,22 @@ final class OptionWriter {
         }
     }
 
-    /** What of hash, cut, space and tag differs from {@link PositionHash#NATIVE}. */
+    /** What of hash, cut, space, tag and tagPrefixes differs from {@link PositionHash#NATIVE}. */
     void positionHash(PositionHash hash) {
         choice("hash", hash.function(), HashFunction.XXH3_64);
         cutUnlessWhole("cut", hash);
         space(hash.space());
-        tag(hash.tag());
+        tags(hash);
     }
 
-    /** Left out where there is none. */
-    void tag(@Nullable HashTag tag) {
+    /** The tag and the tag prefixes, where there are any. */
+    void tags(PositionHash hash) {
+        HashTag tag = hash.tag();
         if (tag != null) {
             options.text("tag", tag.toString());
+        }
+        if (!hash.tagPrefixes().isEmpty()) {
+            options.texts("tagPrefixes", hash.tagPrefixes());
         }
     }
 

@@ -23,7 +23,7 @@ final class SlotTableFormat implements PlacementFormat<SlotTableRule> {
 
     @Override
     public List<String> options() {
-        return List.of("type", "slots", "hash", "cut", "tag");
+        return List.of("type", "slots", "hash", "cut", "tag", "tagPrefixes");
     }
 
     @Override
@@ -38,8 +38,8 @@ final class SlotTableFormat implements PlacementFormat<SlotTableRule> {
         HashFunction function = options.function("hash", cluster.function());
         DigestCut cut = options.cut("cut", function);
         boolean ofCluster = !options.has("hash") && !options.has("tag");
-        PositionHash keyHash =
-                PositionHash.of(function, cut, Space.modulus(slots)).withTag(ofCluster ? cluster.tag() : options.tag());
+        PositionHash keyHash = options.withTagPrefixes(PositionHash.of(function, cut, Space.modulus(slots)))
+                .withTag(ofCluster ? cluster.tag() : options.tag());
         return options.check("slots", () -> new SlotTableRule(keyHash));
     }
 
@@ -47,6 +47,6 @@ final class SlotTableFormat implements PlacementFormat<SlotTableRule> {
     public void write(SlotTableRule table, OptionWriter options) {
         options.integer("slots", table.slots());
         options.hash("hash", "cut", table.keyHash());
-        options.tag(table.keyHash().tag());
+        options.tags(table.keyHash());
     }
 }

@@ -52,10 +52,11 @@ public final class ExplanationJson {
         }
     }
 
-    /** The part of the key in a hash tag; null where the whole key was hashed. */
+    /** The part of the key in a hash tag, or its tag prefix; null where the whole key was hashed. */
     private static void part(Json document, PositionHash hash, byte[] key) {
         HashedPart part = hash.hashedPart(key, 0, key.length);
-        if (part.length() == key.length) {
+        int prefix = hash.tagPrefixLength(key, 0, key.length);
+        if (prefix == 0 && part.length() == key.length) {
             document.nothing("hashedPart");
             return;
         }
@@ -64,7 +65,7 @@ public final class ExplanationJson {
                 () -> document.key(key, part.offset(), part.length())
                         .number("offset", part.offset())
                         .number("bytes", part.length())
-                        .text("tag", String.valueOf(hash.tag())));
+                        .text("tag", prefix > 0 ? "prefix" : String.valueOf(hash.tag())));
     }
 
     private static void step(Json document, Space space, Explanation.Step step) {

@@ -145,7 +145,11 @@ final class EtcdGateway {
                     address.shown(),
                     "etcd refuses (" + message + "): check the user, the password, the rights and etcd's alarms");
         }
+        String remedy =
+                response.statusCode() == 404 ? "; etcd 3.4 with --config-file needs enable-grpc-gateway: true" : "";
         throw new IOException(
-                message.isEmpty() ? "HTTP " + response.statusCode() + " is no answer of etcd's gateway" : message);
+                message.isEmpty()
+                        ? "HTTP " + response.statusCode() + " is no answer of etcd's gateway" + remedy
+                        : message);
     }
 }

@@ -101,6 +101,14 @@ final class Checks {
                     server + " uses " + Wording.list(databases, 16)
                             + ", and only db0 can move: bring those keys to another server first");
         }
+        if (!server.rights().removed().isEmpty()) {
+            add(
+                    REFUSED,
+                    "rights",
+                    server + " does not know "
+                            + String.join(", ", server.rights().removed())
+                            + ": its service or rename-command has removed that, and no right brings it back; see \"Managed services\" in docs/router.md");
+        }
         if (!server.rights().missing().isEmpty()) {
             add(
                     REFUSED,

@@ -14,10 +14,11 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param known false if the server refuses the transaction
  * @param missing the forbidden commands that every move needs
+ * @param removed the commands that every move needs and the server does not know
  * @param maySave whether it allows {@code BGSAVE}
  * @param mayAnnounce whether it allows the announcement of the switch
  */
-record Rights(boolean known, List<String> missing, boolean maySave, boolean mayAnnounce) {
+record Rights(boolean known, List<String> missing, List<String> removed, boolean maySave, boolean mayAnnounce) {
 
     private static final String ALL = """
             CLIENT LIST, CLIENT KILL ID 0, CLIENT UNBLOCK 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
@@ -32,7 +33,7 @@ record Rights(boolean known, List<String> missing, boolean maySave, boolean mayA
         try {
             client.ask("MULTI");
         } catch (MoveException noTransactions) {
-            return new Rights(false, List.of(), true, true);
+            return new Rights(false, List.of(), List.of(), true, true);
         }
         Map<String, CompletableFuture<String>> answers = new LinkedHashMap<>();
         for (String command : (replicated ? HOLDERS : takes ? TARGETS : ALL).split(",\\s", -1)) {
@@ -45,12 +46,20 @@ record Rights(boolean known, List<String> missing, boolean maySave, boolean mayA
                 ? queue(client, "UNLINK " + String.join(" ", ReservedKeys.ALL))
                 : CompletableFuture.completedFuture("");
         client.ask("DISCARD");
-        answers.values().removeIf(answer -> !answer.join().matches(".*(no permissions to run|unknown command).*"));
+        List<String> removed = answers.entrySet().stream()
+                .filter(each -> each.getValue().join().matches(".*unknown (sub)?command.*"))
+                .map(Map.Entry::getKey)
+                .toList();
+        answers.values().removeIf(answer -> !answer.join().contains("no permissions to run"));
         if (state.join().contains("no permissions to access")) {
             answers.put("the keys " + ReservedKeys.REPLICATION + "*", state);
         }
         return new Rights(
-                true, List.copyOf(answers.keySet()), isAllowed(save), isAllowed(announce) && isAllowed(listen));
+                true,
+                List.copyOf(answers.keySet()),
+                removed,
+                isAllowed(save),
+                isAllowed(announce) && isAllowed(listen));
     }
 
     private static CompletableFuture<String> queue(BlockingNodeClient client, String command) {

@@ -140,6 +140,10 @@ class PreflightTest {
         assertThat(told(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
                 .startsWith("REFUSED rights")
                 .contains("forbids CLIENT KILL, RESTORE:");
+        assertThat(told(check(from, server("--rename-command", "CLIENT", "gone"))))
+                .startsWith("REFUSED rights")
+                .contains("does not know CLIENT LIST, CLIENT KILL", "has removed that")
+                .doesNotContain("allow that");
         run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
         assertThat(told(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
     }
@@ -354,6 +358,13 @@ class PreflightTest {
             fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
         }
         return new Survey(
-                node, fields, null, format, new Rights(true, List.of(), true, true), List.of(), List.of(), keys);
+                node,
+                fields,
+                null,
+                format,
+                new Rights(true, List.of(), List.of(), true, true),
+                List.of(),
+                List.of(),
+                keys);
     }
 }

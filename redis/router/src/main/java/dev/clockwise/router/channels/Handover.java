@@ -29,6 +29,11 @@ final class Handover {
         this.before = before;
     }
 
+    /** The same change for another hub. */
+    Handover copyFor(SubscriptionHub other) {
+        return new Handover(other, before);
+    }
+
     /** Whether it keeps a copy of the message, to deliver it later. */
     boolean holds(SubscriberConnection from, Message message, ByteBuf bytes) {
         if (over) {

@@ -48,6 +48,9 @@ final class SubscriberConnection implements PushListener {
         this.hub = hub;
         this.loop = loop;
         this.connection = loop.exclusive(node, RedisProtocol.RESP3);
+        if (hub.isOfOneClient()) {
+            NodeConnection unused = connection.forClient();
+        }
         connection.listen(this);
         checkLater();
     }

@@ -28,8 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the clients of an event loop listen to, and the connections on which that comes: one to each server, for all
- * clients. A channel belongs to the node of its position as a key does; patterns, and the channels on which nodes report
+ * What the clients of an event loop listen to, and the connections on which that comes: one to each server, for all clients, or for one that must be counted. A channel belongs to the node of its position as a key does; patterns, and the channels on which nodes report
  * their own keys, are listened to at every node. Used in that loop.
  *
  * <p>Memory: some hundred bytes for each name and for each client that listens to it.
@@ -63,15 +62,31 @@ public final class SubscriptionHub implements TableWatcher {
     /** Whether the last table was one of a move. */
     private boolean moving;
 
+    /** The loop's hub, if this one serves a single client. */
+    private final @Nullable SubscriptionHub parent;
+
+    /** The hubs of single clients that have topics. They hear of tables from this one. */
+    private final Set<SubscriptionHub> children = new LinkedHashSet<>();
+
     /** The hub of one event loop. */
     public SubscriptionHub(FleetLoop loop) {
+        this(loop, new FanOut(loop), null);
+        loop.watch(this);
+    }
+
+    /** A hub with connections of its own, so that the nodes count its client. */
+    SubscriptionHub forOneClient() {
+        return new SubscriptionHub(loop, fanOut, this);
+    }
+
+    private SubscriptionHub(FleetLoop loop, FanOut fanOut, @Nullable SubscriptionHub parent) {
+        this.parent = parent;
         this.loop = loop;
         this.cluster = loop.cluster();
-        this.fanOut = new FanOut(loop);
+        this.fanOut = fanOut;
         for (Topic.Kind kind : Topic.Kind.values()) {
             topics.put(kind, new HashMap<>());
         }
-        loop.watch(this);
     }
 
     private Map<String, Topic> of(Topic.Kind kind) {
@@ -80,12 +95,36 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** The topic of this name, which may be new. */
     Topic topic(Topic.Kind kind, String name) {
+        if (parent != null && parent.children.add(this)) {
+            catchUp(parent);
+        }
         return of(kind).computeIfAbsent(name, absent -> new Topic(this, kind, name));
+    }
+
+    /** Takes over the state of a change, which a hub without topics does not follow. */
+    private void catchUp(SubscriptionHub with) {
+        moving = with.moving;
+        List.copyOf(feeds.values()).forEach(feed -> feed.changed(loop.table()));
+        if (handover != null) {
+            handover.end();
+        }
+        handover = with.handover == null ? null : with.handover.copyFor(this);
+        if (handover != null) {
+            endHandoverLater();
+        }
+    }
+
+    /** Whether it serves a single client. */
+    boolean isOfOneClient() {
+        return parent != null;
     }
 
     /** Nobody needs a topic. */
     void forget(Topic topic) {
         of(topic.kind()).remove(topic.name(), topic);
+        if (parent != null && topics.values().stream().allMatch(Map::isEmpty)) {
+            parent.children.remove(this);
+        }
     }
 
     /** A connection ends because nobody needs it. */
@@ -177,6 +216,7 @@ public final class SubscriptionHub implements TableWatcher {
                 feeds(table, topic).forEach(feed -> answers.add(topic.prepareAt(feed)));
             }
         }
+        List.copyOf(children).forEach(child -> answers.add(child.prepare(next)));
         return Stages.all(answers);
     }
 
@@ -193,6 +233,7 @@ public final class SubscriptionHub implements TableWatcher {
 
     @Override
     public void changed(RoutingTable now) {
+        List.copyOf(children).forEach(child -> child.changed(now));
         servers.clear();
         List.copyOf(feeds.values()).forEach(feed -> feed.changed(now));
         boolean wasMoving = moving;

@@ -42,12 +42,18 @@ public final class Subscriptions {
     private final ClientSession session;
 
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
+    /** Whether it shares no connection to a node with other clients. */
+    private final boolean alone;
+
+    private @Nullable SubscriptionHub own;
+
     private long bytes;
     private boolean slow;
     private long slowSince;
 
     /** A client that listens to nothing yet.  */
-    public Subscriptions(ClientSession session) {
+    public Subscriptions(ClientSession session, boolean alone) {
+        this.alone = alone;
         this.session = session;
     }
 
@@ -72,7 +78,10 @@ public final class Subscriptions {
                 .toList();
         for (Topic.Kind kind : Topic.Kind.values()) {
             if (spec.name().equals(kind.subscribe())) {
-                new PendingSubscribe(this, pending).start(hub, table, kind, names);
+                if (alone && own == null) {
+                    own = hub.forOneClient();
+                }
+                new PendingSubscribe(this, pending).start(own == null ? hub : own, table, kind, names);
             } else if (spec.name().equals(kind.unsubscribe())) {
                 leave(kind, names.isEmpty() ? List.copyOf(of(kind).keySet()) : names, pending);
             }

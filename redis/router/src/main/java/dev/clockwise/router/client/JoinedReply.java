@@ -66,7 +66,8 @@ public final class JoinedReply {
         });
     }
 
-    private void put(int number, ByteBuf reply) {
+    /** The reply of this number, which this owns from now on. */
+    public void put(int number, ByteBuf reply) {
         ClientSession session = pending.session();
         ByteBuf admitted = session.admit(pending, reply);
         if (admitted != null) {

@@ -252,7 +252,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     }
 
     static Cause tlsFailure(@Nullable Throwable cause) {
-        return Cause.of("TLS with it failed: " + words(cause));
+        String why = words(cause);
+        boolean refusesOurs = why.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*");
+        return Cause.of("TLS with it failed: " + why
+                + (refusesOurs
+                        ? "; it wants a client certificate that it trusts: set nodes.tls.certificate or --nodes-certificate"
+                        : ""));
     }
 
     /** What went wrong, for people, on one line. */

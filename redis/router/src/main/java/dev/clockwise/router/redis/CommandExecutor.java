@@ -173,6 +173,7 @@ final class CommandExecutor {
             case "keys" -> listing.keys(command, table);
             case "randomkey" -> listing.randomKey(command, table);
             case "dbsize", "info" -> KeyCounts.send(command, table, plan(command, table));
+            case "config|set" -> NodeSettings.set(command, table);
             case "script|kill", "function|kill" -> kill(command, plan(command, table));
             default -> send(command, table, plan(command, table));
         }

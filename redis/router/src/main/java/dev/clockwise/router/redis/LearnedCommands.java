@@ -3,8 +3,10 @@ package dev.clockwise.router.redis;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
@@ -15,20 +17,24 @@ import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commands that a router knows: those of Redis 7, and those that its nodes report, such as those of modules. Each
- * node is asked once for its commands when a topology first has it, on a connection of its own, and again until it can be
+ * The commands that a router knows: those of Redis 7, and those that its nodes report, such as those of modules. Each node is asked for its commands and its version when a topology first has it, and after each restart, on a connection of its own, and again until it can be
  * reached; its answer is read in another thread than those that serve clients. A node whose answer is an error, no list,
  * or longer than {@value #MOST_BYTES} bytes teaches nothing, which is logged. Thread-safe.
  */
-final class LearnedCommands {
+final class LearnedCommands implements TableWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(LearnedCommands.class);
 
@@ -37,11 +43,24 @@ final class LearnedCommands {
 
     private static final int LONGEST_WAIT_SECONDS = 64;
 
+    /** The version whose commands are known without asking. */
+    private static final String BUILT_IN = "7.0.0";
+
+    private static final Pattern VERSION = Pattern.compile("\\bredis_version:([0-9.]{1,32})");
+
     private final FleetLoop loop;
     private volatile CommandTable table = CommandTable.redis7();
 
     /** Nodes that were asked or are about to be. Used in the loop. */
     private final Set<Endpoint> asked = new HashSet<>();
+
+    /** The last run id of each node's server. Used in the loop. */
+    private final Map<Endpoint, String> runs = new HashMap<>();
+
+    /** The version of Redis that each node has reported. Used in the loop. */
+    private final Map<Endpoint, String> versions = new HashMap<>();
+
+    private volatile String version = BUILT_IN;
 
     private LearnedCommands(FleetLoop loop) {
         this.loop = loop;
@@ -51,8 +70,8 @@ final class LearnedCommands {
     static LearnedCommands learning(FleetLoop loop) {
         LearnedCommands learned = new LearnedCommands(loop);
         loop.loop().execute(() -> {
-            loop.watch(learned::ask);
-            learned.ask(loop.table());
+            loop.watch(learned);
+            learned.changed(loop.table());
         });
         return learned;
     }
@@ -62,11 +81,35 @@ final class LearnedCommands {
         return table;
     }
 
-    private void ask(RoutingTable now) {
+    /** The version of the oldest node; that of the built-in commands until a node has answered. */
+    String version() {
+        return version;
+    }
+
+    /** A server that has restarted may have been upgraded. */
+    @Override
+    public void connected(Node node) {
+        for (NodeConnection connection : loop.shared(node)) {
+            String run = connection.runId();
+            if (connection.isReady() && !run.equals(Handshake.UNKNOWN_RUN)) {
+                String last = runs.put(Endpoint.of(node), run);
+                if (last != null && !last.equals(run)) {
+                    loop.loop().execute(() -> askAgain(node, 1));
+                }
+            }
+        }
+    }
+
+    @Override
+    public void changed(RoutingTable now) {
         List<Node> nodes = now.activeOrJoining();
         asked.retainAll(nodes.stream().map(Endpoint::of).toList());
+        runs.keySet().retainAll(asked);
+        versions.keySet().retainAll(asked);
+        chooseVersion();
         for (Node node : nodes) {
             if (asked.add(Endpoint.of(node))) {
+                connected(node);
                 ask(node, 1);
             }
         }
@@ -75,6 +118,10 @@ final class LearnedCommands {
     /** Asks a node, and later again if it cannot be reached, for as long as the topology has it. */
     private void ask(Node node, int waitSeconds) {
         NodeConnection connection = loop.exclusive(node, RedisProtocol.RESP2).onlooker();
+        connection.send(OwnCall.read(
+                InternalCommand.frame("INFO", "server"),
+                info -> noteVersion(node, info.toString(StandardCharsets.UTF_8)),
+                failure -> {}));
         connection.send(new OwnCall(
                 InternalCommand.frame("COMMAND"),
                 reply -> {
@@ -83,6 +130,18 @@ final class LearnedCommands {
                 },
                 failure -> loop.after(TimeUnit.SECONDS.toNanos(waitSeconds), () -> askAgain(node, 2 * waitSeconds))));
         connection.close();
+    }
+
+    private void noteVersion(Node node, String info) {
+        Matcher line = VERSION.matcher(info);
+        if (line.find() && asked.contains(Endpoint.of(node))) {
+            versions.put(Endpoint.of(node), line.group(1));
+            chooseVersion();
+        }
+    }
+
+    private void chooseVersion() {
+        version = versions.values().stream().min(InfoText.BY_VERSION).orElse(version);
     }
 
     private void askAgain(Node node, int waitSeconds) {
@@ -100,6 +159,8 @@ final class LearnedCommands {
             Value value = ValueParser.parse(reply);
             if (value instanceof Value.Values) {
                 learn(node, value);
+            } else if (value instanceof Value.Error error && error.text().startsWith("ERR unknown command")) {
+                teachesNothing(node, "its service or rename-command has removed COMMAND");
             } else if (value instanceof Value.Error error) {
                 LOG.info("node {} reports no commands of its own: {}", node.quotedId(), Failure.shown(error.text()));
             } else {

@@ -55,6 +55,8 @@ final class LocalCommands {
                 }
             }
             case "client|setinfo" -> out.simple("OK");
+            // redis-cli goes on only after these very words.
+            case "readonly", "readwrite" -> out.error("ERR This instance has cluster support disabled");
             case "client|info" -> out.text(line(client));
             case "client|list" -> {
                 StringBuilder lines = new StringBuilder();
@@ -109,7 +111,7 @@ final class LocalCommands {
     static void requireDatabaseZero(Request select) {
         if (!select.is(1, "0")) {
             throw new RefusedException(
-                    "ERR SELECT is allowed for database 0 only: the router's nodes have one keyspace");
+                    "ERR SELECT is allowed for database 0 only: the router's nodes have one keyspace; use /0 and a key prefix");
         }
     }
 

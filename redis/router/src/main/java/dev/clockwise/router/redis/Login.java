@@ -6,6 +6,7 @@ import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /** AUTH and HELLO: who a client is, and what it speaks. Passwords are neither kept nor reported. Thread-safe. */
 final class Login {
@@ -18,7 +19,10 @@ final class Login {
 
     private final Users users;
 
-    Login(Users users) {
+    private final Supplier<String> serverVersion;
+
+    Login(Users users, Supplier<String> serverVersion) {
+        this.serverVersion = serverVersion;
         this.users = users;
     }
 
@@ -128,7 +132,7 @@ final class Login {
         }
     }
 
-    private static void welcome(Command command, int version, String name) {
+    private void welcome(Command command, int version, String name) {
         if (command.client.version() != version) {
             command.client.transaction.speak(version);
         }
@@ -138,7 +142,7 @@ final class Login {
                 .blob("server")
                 .blob("redis")
                 .blob("version")
-                .blob("7.0.0")
+                .blob(serverVersion.get())
                 .blob("proto")
                 .integer(command.client.version())
                 .blob("id")

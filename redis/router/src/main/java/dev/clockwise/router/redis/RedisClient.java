@@ -35,10 +35,12 @@ public final class RedisClient implements ClientSession.Handler {
     long lastWrite;
 
     RedisClient(RedisCommands commands, ClientSession session) {
+        Compatibility compatibility = commands.admission.compatibility();
         this.commands = commands;
         this.session = session;
-        this.transaction = new Transaction(this, commands.planner, commands.executor);
-        this.subscriptions = new Subscriptions(session);
+        this.transaction =
+                new Transaction(this, commands.planner, commands.executor, compatibility.splitTransactions());
+        this.subscriptions = new Subscriptions(session, compatibility.exactSubscribers());
         Redirects redirects = commands.executor.redirects;
         this.slotCalls = redirects == null ? null : new SlotCalls(this, commands.planner, redirects);
         this.marks = commands.executor.near == null ? null : commands.executor.near.newMarks();

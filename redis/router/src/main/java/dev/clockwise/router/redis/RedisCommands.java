@@ -23,7 +23,7 @@ public final class RedisCommands {
     final CommandExecutor executor;
     final Clients clients;
     private final FleetLoop loop;
-    private final Admission admission;
+    final Admission admission;
     private final LearnedCommands learned;
     private final Sampler sampler;
     private final Set<RedisClient> here = new LinkedHashSet<>();
@@ -35,8 +35,8 @@ public final class RedisCommands {
         this.clients = shared.clients();
         this.admission = admission;
         this.sampler = new Sampler(loop, planner, shared.samples());
-        this.executor =
-                new CommandExecutor(loop, planner, new LocalCommands(clients, new Login(admission.users())), shared);
+        this.executor = new CommandExecutor(
+                loop, planner, new LocalCommands(clients, new Login(admission.users(), learned::version)), shared);
         loop.routes(new RouteRevalidator(planner, learned));
         loop.watch(this::tableChanged);
     }

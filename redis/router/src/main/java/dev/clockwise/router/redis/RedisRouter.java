@@ -82,7 +82,7 @@ public final class RedisRouter implements AutoCloseable {
 
     /** Makes the part that serves the clients of one event loop. */
     public RedisCommands commands(FleetLoop loop, Admission admission) {
-        Planner planner = new Planner(loop, policy, admission.together());
+        Planner planner = new Planner(loop, policy, admission.compatibility().together());
         return new RedisCommands(loop, planner, admission, shared);
     }
 

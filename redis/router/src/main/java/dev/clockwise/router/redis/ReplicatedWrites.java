@@ -18,9 +18,12 @@ import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -92,10 +95,19 @@ final class ReplicatedWrites {
         if (under == null || keys.isEmpty()) {
             return () -> {};
         }
-        Replicator.Run run = replicator.enter(connection, under);
+        return after(client, pending, under, Map.of(connection, keys));
+    }
+
+    /** The same for one reply whose keys are written on several connections. Each has a key. */
+    Runnable after(RedisClient client, PendingReply pending, Membership under, Map<NodeConnection, List<byte[]>> keys) {
+        List<Consumer<Write>> copies = new ArrayList<>();
+        keys.forEach((connection, its) -> {
+            Replicator.Run run = replicator.enter(connection, under);
+            its.forEach(key -> copies.add(write -> replicator.copyAfter(run, key, write)));
+        });
         return () -> {
-            Write write = new Write(client, pending, under, keys.size(), false);
-            keys.forEach(key -> replicator.copyAfter(run, key, write));
+            Write write = new Write(client, pending, under, copies.size(), false);
+            copies.forEach(copy -> copy.accept(write));
         };
     }
 

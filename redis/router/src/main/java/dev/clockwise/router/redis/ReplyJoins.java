@@ -47,7 +47,8 @@ final class ReplyJoins {
             case CONCAT -> concatenated(replies, client);
             case UNION -> united(spec, replies, client);
             case SMALLEST -> smallest(replies, client);
-            case SUM_BY_NAME -> summedByName(replies, client);
+            case LARGEST_BY_NAME -> largestByName(replies, client);
+            case AGREED -> NodeSettings.agreed(plan, replies, client);
             case INFO -> info(replies, client);
         };
     }
@@ -227,20 +228,21 @@ final class ReplyJoins {
         });
     }
 
-    private static ByteBuf summedByName(ByteBuf[] replies, RedisClient client) {
-        Map<ByteBuffer, Long> sums = new LinkedHashMap<>();
+    /** While a channel moves, its subscribers listen at two nodes. A sum would count them twice. */
+    private static ByteBuf largestByName(ByteBuf[] replies, RedisClient client) {
+        Map<ByteBuffer, Long> counts = new LinkedHashMap<>();
         Map<ByteBuffer, ByteBuf> names = new LinkedHashMap<>();
         for (ByteBuf reply : replies) {
             List<ByteBuf> elements = elements(reply);
             for (int i = 0; i + 1 < elements.size(); i += 2) {
                 ByteBuffer name = elements.get(i).nioBuffer();
                 names.putIfAbsent(name, elements.get(i));
-                sums.merge(name, number(elements.get(i + 1)), Long::sum);
+                counts.merge(name, number(elements.get(i + 1)), Math::max);
             }
         }
         return client.writing(out -> {
             out.array(2 * names.size());
-            names.forEach((name, bytes) -> out.raw(bytes).integer(sums.getOrDefault(name, 0L)));
+            names.forEach((name, bytes) -> out.raw(bytes).integer(counts.getOrDefault(name, 0L)));
         });
     }
 }

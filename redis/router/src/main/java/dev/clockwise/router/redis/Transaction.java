@@ -5,6 +5,7 @@ import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.InternalCommand;
@@ -13,6 +14,7 @@ import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Plan;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.Redirect;
 import dev.clockwise.router.route.RefusedException;
@@ -29,10 +31,14 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +55,7 @@ final class Transaction {
 
     private static final String DISCARDED = "EXECABORT Transaction discarded because of previous errors.";
 
-    private record Queued(
-            @SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
+    record Queued(@SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
 
     private final RedisClient client;
     private final Planner planner;
@@ -89,7 +94,14 @@ final class Transaction {
     /** A change of the topology has ended the watch, or has parted the keys. EXEC does nothing. */
     private boolean moved;
 
-    Transaction(RedisClient client, Planner planner, CommandExecutor executor) {
+    /** Whether it may have keys of several nodes while it watches none. */
+    private final boolean maySplit;
+
+    /** The connections that are being opened for the EXEC of a split transaction. */
+    private final Map<Node, NodeConnection> opening = new LinkedHashMap<>();
+
+    Transaction(RedisClient client, Planner planner, CommandExecutor executor, boolean maySplit) {
+        this.maySplit = maySplit;
         this.client = client;
         this.planner = planner;
         this.executor = executor;
@@ -119,6 +131,7 @@ final class Transaction {
     }
 
     void tableChanged(RoutingTable now) {
+        closeOpening();
         node = null;
         NodeConnection to = pinned;
         if (to == null) {
@@ -210,7 +223,12 @@ final class Transaction {
     /** A command between MULTI and EXEC. */
     private void queue(Command command, RoutingTable table) {
         requireAllowed(command.spec, command.request);
-        Node at = nodeWith(table, command);
+        Node at = null;
+        if (splits(table)) {
+            requirePlan(table, command);
+        } else {
+            at = nodeWith(table, command);
+        }
         List<byte[]> copied = executor.replicated.keys(table, command.spec, command.request);
         int known = keys.size();
         remember(table, at, command);
@@ -222,6 +240,18 @@ final class Transaction {
         if (client.session().reserveOrEvict(0)) {
             queued.add(new Queued(ByteBufUtil.getBytes(command.request.frame()), command.spec));
             command.answer("QUEUED");
+        }
+    }
+
+    /** A cluster needs a transaction for each slot, and may redirect each. So none is split there. */
+    private boolean splits(RoutingTable table) {
+        return maySplit && !watching && !table.isCluster();
+    }
+
+    private void requirePlan(RoutingTable table, Command command) {
+        Plan plan = planner.transactionPlan(table, command.spec, command.request);
+        if (plan != null) {
+            plan.parts().forEach(part -> part.frame().release());
         }
     }
 
@@ -285,6 +315,13 @@ final class Transaction {
 
     private void exec(Command command, RoutingTable table) {
         try {
+            if (splits(table) && !spoiled && !keys.isEmpty()) {
+                node = planner.transactionNode(table, keys);
+                if (node == null) {
+                    sendSplit(command, table);
+                    return;
+                }
+            }
             Node at = spoiled ? null : node(table);
             if (spoiled) {
                 command.pending.error(DISCARDED);
@@ -307,6 +344,53 @@ final class Transaction {
         reset();
     }
 
+    /** Sends each node its own transaction. Nothing is sent unless all of them can be reached. */
+    private void sendSplit(Command last, RoutingTable table) {
+        Node first = Objects.requireNonNull(planner.transactionNode(table, keys.subList(0, 1)));
+        SplitTransaction split = new SplitTransaction(client, planner, table, queued, first);
+        FleetLoop loop = client.session().loop();
+        List<CompletableFuture<?>> connecting = new ArrayList<>();
+        for (Node at : split.parts.keySet()) {
+            NodeConnection to = opening.computeIfAbsent(
+                    at, absent -> loop.pool().borrow(at, client.session().protocol()));
+            if (to.isClosed()) {
+                // The transaction fails there as it does at a single node.
+                opening.remove(at);
+                send(to, last, table);
+                return;
+            }
+            if (!to.isReady()) {
+                connecting.add(to.connectNow());
+            }
+        }
+        if (!connecting.isEmpty()) {
+            CompletableFuture<?> unused =
+                    Stages.all(connecting).thenRunAsync(() -> executor.resume(client), loop.loop());
+            throw new HeldException();
+        }
+        Map<Node, NodeConnection> connections = new LinkedHashMap<>();
+        split.parts.keySet().forEach(at -> connections.put(at, opening.remove(at)));
+        Map<Node, Consumer<ByteBuf>> takers = split.begin(last.pending, table, executor.replicated, connections);
+        reset();
+        client.session().memory().count();
+        client.session().awaitReplies();
+        split.parts.forEach((at, part) -> {
+            Exec exec = new Exec(
+                    Objects.requireNonNull(connections.get(at)), last, () -> {}, true, hasScript(part.commands));
+            exec.part = takers.get(at);
+            exec.sendBehind(part.commands);
+        });
+    }
+
+    private void closeOpening() {
+        opening.values().forEach(NodeConnection::close);
+        opening.clear();
+    }
+
+    private static boolean hasScript(List<Queued> commands) {
+        return commands.stream().anyMatch(each -> each.spec().isScript());
+    }
+
     /** Sends all from MULTI to EXEC. */
     private void send(NodeConnection to, Command last, RoutingTable table) {
         List<Queued> commands = queued;
@@ -315,7 +399,7 @@ final class Transaction {
                 last,
                 executor.replicated.after(client, last.pending, table, to, written),
                 !switched,
-                commands.stream().anyMatch(each -> each.spec().isScript()));
+                hasScript(commands));
         if (executor.redirects != null && !watching) {
             exec.again = restoring(last);
         }
@@ -324,17 +408,7 @@ final class Transaction {
         client.session().memory().count(); // from here on the connection holds the commands
         client.session().awaitReplies();
         Redirects.ask(last, table, to);
-        exec.sendBefore(InternalCommand.frame("MULTI"), CommandKind.KEYLESS);
-        for (int i = 0; i < commands.size(); i++) {
-            Queued command = commands.get(i);
-            ByteBuf frame = Unpooled.wrappedBuffer(command.frame());
-            if (command.spec().treatment() == Treatment.ELEMENT_SCAN) {
-                exec.scans.set(i);
-                frame = ElementScans.forServer(to.node(), frame);
-            }
-            exec.sendBefore(frame, command.spec().kind());
-        }
-        client.session().send(to, exec.countedAs(CommandKind.KEYLESS));
+        exec.sendBehind(commands);
     }
 
     /** What opens this transaction again as it is now, and lets its EXEC be planned again. */
@@ -380,6 +454,9 @@ final class Transaction {
         /** Sends the transaction again after a redirect; null if it was watched, or without a cluster. */
         private @Nullable Runnable again;
 
+        /** Takes the reply in place of the client, if the transaction is split. */
+        private @Nullable Consumer<ByteBuf> part;
+
         Exec(NodeConnection to, Command command, Runnable replicate, boolean reusable, boolean scripted) {
             super(command.pending, InternalCommand.frame("EXEC"), false);
             this.to = to;
@@ -390,7 +467,30 @@ final class Transaction {
             this.scripted = scripted;
         }
 
-        void sendBefore(ByteBuf frame, CommandKind kind) {
+        /** Sends MULTI, the commands, and this EXEC. */
+        void sendBehind(List<Queued> commands) {
+            sendBefore(InternalCommand.frame("MULTI"), CommandKind.KEYLESS);
+            for (int i = 0; i < commands.size(); i++) {
+                Queued each = commands.get(i);
+                ByteBuf frame = Unpooled.wrappedBuffer(each.frame());
+                if (each.spec().treatment() == Treatment.ELEMENT_SCAN) {
+                    scans.set(i);
+                    frame = ElementScans.forServer(to.node(), frame);
+                }
+                sendBefore(frame, each.spec().kind());
+            }
+            client.session().send(to, countedAs(CommandKind.KEYLESS));
+        }
+
+        private void end(String error) {
+            if (part == null) {
+                pending.error(error);
+            } else {
+                part.accept(client.session().error(error));
+            }
+        }
+
+        private void sendBefore(ByteBuf frame, CommandKind kind) {
             Call call = new OwnCall(
                     frame,
                     reply -> {
@@ -421,18 +521,31 @@ final class Transaction {
             giveBack(to, reusable && !(scripted && mayHoldError(reply)), reply);
             if (!begun) {
                 reply.release();
-                pending.error(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
+                end(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
                         + "), so the commands may have been done one by one: allow MULTI there");
             } else if (executor.redirects != null && isRedirected(executor.redirects, reply)) {
                 reply.release();
             } else if (!cause.isEmpty()
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
                 reply.release();
-                pending.error(DISCARDED + " " + cause);
+                end(DISCARDED + " " + cause);
+            } else if (part != null) {
+                part.accept(marked(reply));
             } else if (scans.isEmpty()) {
                 super.answered(reply);
             } else {
                 pending.complete(() -> ElementScans.forClient(client, to.node(), reply, scans));
+                reply.release();
+            }
+        }
+
+        /** The reply with the router's cursors. It takes the node's reply. */
+        private ByteBuf marked(ByteBuf reply) {
+            try {
+                return scans.isEmpty() ? reply.retain() : ElementScans.forClient(client, to.node(), reply, scans);
+            } catch (RuntimeException e) {
+                return client.session().error(PendingReply.NO_SUCH_REPLY);
+            } finally {
                 reply.release();
             }
         }
@@ -468,7 +581,7 @@ final class Transaction {
                 return;
             }
             note(failure.error());
-            pending.error(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + cause);
+            end(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + cause);
         }
     }
 
@@ -486,6 +599,7 @@ final class Transaction {
     /** Nothing is open or watched any more, and what is still queued is not done. */
     void reset() {
         unpin();
+        closeOpening();
         open = false;
         watching = false;
         spoiled = false;
@@ -547,6 +661,7 @@ final class Transaction {
 
     /** The client is gone. */
     void close() {
+        closeOpening();
         queued = new ArrayList<>();
         keys = new ArrayList<>();
         written = new ArrayList<>();

@@ -20,6 +20,8 @@ final class CrossNodeErrors {
 
     private static final int SHOWN_KEYS = 4;
 
+    private static final String MANUAL = "; docs/frameworks.md has the setting for each framework";
+
     private CrossNodeErrors() {}
 
     /** For the keys of one command, with the node of each. */
@@ -30,13 +32,14 @@ final class CrossNodeErrors {
                 ? "are at one node by chance only (" + where + "), and the next topology may part them"
                 : "live at several nodes (" + where + ")";
         return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + what + ": " + remedy(table)
-                + ", or send a command for each");
+                + ", or send a command for each" + MANUAL);
     }
 
     /** For a command whose keys are not at the node of its transaction. */
     static RefusedException inTransaction(RoutingTable table, CommandSpec spec, Node pinned, Node other) {
         return new RefusedException("CROSSNODE a transaction has one node, " + pinned.id() + ", and a key of '"
-                + spec.name() + "' lives at " + other.id() + ": " + remedy(table));
+                + spec.name() + "' lives at " + other.id() + ": " + remedy(table)
+                + ", or use a pipeline without MULTI (redis-py: transaction=False)" + MANUAL);
     }
 
     /** For the keys of one command in a Redis Cluster, with the slot of each. */

@@ -1,6 +1,6 @@
 package dev.clockwise.router.route;
 
-/** Which keys one command may have that is not cut by its keys. */
+/** Which keys one command may have that is not cut by its keys. A topology of one node accepts all. */
 public enum MultiKeyRule {
     /**
      * Those at one position: with the same hash tag, or the same key. Such keys stay together whatever becomes of the

@@ -132,6 +132,19 @@ public final class Planner {
         return node;
     }
 
+    /** The parts of one command in a transaction that is split by node; null if any node can carry it out. */
+    public @Nullable Plan transactionPlan(RoutingTable table, CommandSpec spec, Request request) {
+        List<Route.To> routes = routes(table, spec, request, KeyPolicy.Use.STAY);
+        if (routes.isEmpty()) {
+            return null;
+        }
+        if (spec.treatment() == Treatment.SPLIT && !areAtOneNode(routes)) {
+            return cut(table, spec, request, routes);
+        }
+        requireTogether(table, spec, request, routes, MultiKeyRule.SAME_NODE);
+        return new Plan(List.of(whole(routes.get(0).node(), request, routes)), Gather.NONE, UNCUT);
+    }
+
     /** Whether any node can carry out a command that names a channel. A cluster passes each message to all its nodes. */
     public static boolean isAnywhere(RoutingTable table, CommandSpec spec) {
         return table.isCluster() && spec.name().equals("publish");
@@ -323,7 +336,10 @@ public final class Planner {
                 throw CrossNodeErrors.inSlots(spec, request, keys, key -> slot(request, key));
             }
         } else if (routes.size() > 1
-                && !(areAtOneNode(routes) && (by == MultiKeyRule.SAME_NODE || haveOneTag(table, request)))) {
+                && !(areAtOneNode(routes)
+                        && (by == MultiKeyRule.SAME_NODE
+                                || table.active().size() == 1
+                                || haveOneTag(table, request)))) {
             throw CrossNodeErrors.inCommand(
                     table,
                     spec,

@@ -133,4 +133,19 @@ class LearnedCommandsTest {
             }
         }
     }
+
+    @Test
+    void aServerThatIsUpgradedInPlaceIsAskedAgain() throws Exception {
+        try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.old", 2, "write", 1, 1));
+                TaughtNode b = new TaughtNode("*0\r\n");
+                TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
+                TestClient client = fleet.talk()) {
+            b.restart("8.10.0", "*0\r\n");
+            asks(client, "FOO.OLD k", "+FOO");
+            assertThat(client.ask("FOO.SET k value")).startsWith("-ERR unknown command");
+            a.restart("8.8.0", "*1\r\n" + command("foo.set", 3, "write", 1, 1));
+            asks(client, "FOO.SET k value", "+FOO");
+            await().untilAsserted(() -> assertThat(client.ask("HELLO")).contains("8.8.0"));
+        }
+    }
 }

@@ -20,7 +20,8 @@ public final class TaughtNode implements AutoCloseable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final List<String> came = new CopyOnWriteArrayList<>();
     private final List<String> questions = new CopyOnWriteArrayList<>();
-    private final String commandReply;
+    private volatile String commandReply;
+    private volatile String version = "7.0.0";
 
     /**
      * A node that listens.
@@ -32,6 +33,16 @@ public final class TaughtNode implements AutoCloseable {
         Thread acceptor = new Thread(this::accept, "taught-node");
         acceptor.setDaemon(true);
         acceptor.start();
+    }
+
+    /** Ends all connections, and comes back with another run id. */
+    public void restart(String newVersion, String newCommandReply) throws IOException {
+        List<Socket> old = List.copyOf(sockets);
+        version = newVersion;
+        commandReply = newCommandReply;
+        for (Socket socket : old) {
+            socket.close();
+        }
     }
 
     public int port() {
@@ -91,6 +102,10 @@ public final class TaughtNode implements AutoCloseable {
         if (name.equals("command")) {
             questions.add(name);
             return commandReply;
+        }
+        if (name.equals("info")) {
+            String info = "redis_version:" + version + "\r\nrun_id:" + port() + "-" + version + "\r\n";
+            return "$" + info.length() + "\r\n" + info + "\r\n";
         }
         if (name.startsWith("foo.")) {
             came.add(name + " " + request.argument(1).toString(StandardCharsets.US_ASCII));

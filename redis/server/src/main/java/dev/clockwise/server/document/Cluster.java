@@ -27,12 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param checks how nodes are watched
  * @param timeouts how long nodes are waited for
  * @param together which keys one command may have that is not cut by its keys
+ * @param splitTransactions whether a transaction without WATCH is split by node
+ * @param exactSubscribers whether each subscriber has its own connections to the nodes
  * @param limits what each client may ask
  * @param users who may log in; none to serve whoever comes
  * @param allow the networks from which clients may come; none for all
  * @param tls by what files clients are spoken TLS with; null for none
  * @param insecure whether clients from beyond this machine may come without TLS or users
  * @param nodesCa the file of certificates, in PEM, by which nodes are trusted that speak TLS; null for those of the JDK
+ * @param nodesCertificate the client certificate that those nodes are shown; null for none
  */
 public record Cluster(
         String name,
@@ -45,12 +48,15 @@ public record Cluster(
         Checks checks,
         Timeouts timeouts,
         MultiKeyRule together,
+        boolean splitTransactions,
+        boolean exactSubscribers,
         ClientLimits limits,
         List<User> users,
         List<Subnet> allow,
         @Nullable Pem tls,
         boolean insecure,
-        @Nullable Path nodesCa) {
+        @Nullable Path nodesCa,
+        @Nullable Pem nodesCertificate) {
 
     /** Whether clients from beyond this machine may come that show no password, or whose traffic can be read. */
     public boolean isExposed() {

@@ -21,7 +21,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Reads a cluster of a server document. Stateless. */
 final class ClusterReader {
@@ -39,6 +38,8 @@ final class ClusterReader {
             "checks",
             "timeouts",
             "together",
+            "transactions",
+            "subscribers",
             "limits",
             "users",
             "allow",
@@ -59,6 +60,7 @@ final class ClusterReader {
     static Cluster read(Section cluster) {
         requireRedis(cluster);
         FailurePolicy policy = policy(cluster);
+        Section nodesTls = nodesTls(cluster);
         Cluster read = new Cluster(
                 name(cluster),
                 cluster.address("listen", LISTEN),
@@ -73,12 +75,17 @@ final class ClusterReader {
                 checks(cluster.section("checks", List.of("period", "good", "bad"))),
                 timeouts(cluster.section("timeouts", List.of("connect", "reply"))),
                 together(cluster),
+                isChosen(cluster, "transactions", "one-node", "split"),
+                isChosen(cluster, "subscribers", "shared", "exact"),
                 limits(cluster.section("limits", LIMITS_FIELDS)),
                 users(cluster),
                 cluster.list("allow", ClusterReader::subnet),
                 cluster.pem("tls"),
                 cluster.truth("insecure"),
-                nodesCa(cluster));
+                nodesTls.has("ca") ? nodesTls.file("ca") : null,
+                nodesTls.has("certificate") || nodesTls.has("key")
+                        ? new Pem(nodesTls.file("certificate"), nodesTls.file("key"))
+                        : null);
         requireSecure(cluster, read);
         return read;
     }
@@ -186,6 +193,13 @@ final class ClusterReader {
         return word.equals(MultiKeyRule.SAME_NODE.word()) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG;
     }
 
+    /** Whether a field of two words has the one that is not its default. */
+    private static boolean isChosen(Section cluster, String name, String standard, String other) {
+        Value value = cluster.fields().find(name);
+        return value != null
+                && value.word(cluster.what(name), List.of(standard, other)).equals(other);
+    }
+
     private static ClientLimits limits(Section limits) {
         ClientLimits standard = ClientLimits.DEFAULT;
         return new ClientLimits(
@@ -239,9 +253,13 @@ final class ClusterReader {
         return value.place().check(() -> Subnet.parse(text), "");
     }
 
-    private static @Nullable Path nodesCa(Section cluster) {
+    private static Section nodesTls(Section cluster) {
         Section nodes = cluster.section("nodes", List.of("tls"));
-        return nodes.has("tls") ? nodes.section("tls", List.of("ca")).file("ca") : null;
+        Section tls = nodes.section("tls", List.of("ca", "certificate", "key"));
+        if (nodes.has("tls") && !tls.has("certificate") && !tls.has("key")) {
+            Path unused = tls.file("ca");
+        }
+        return tls;
     }
 
     private static void requireSecure(Section section, Cluster cluster) {

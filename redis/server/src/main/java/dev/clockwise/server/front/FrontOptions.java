@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.redis.Compatibility;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param users who may log in; none to serve whoever comes
  * @param allow the networks from which clients may come; none for all
  * @param tls what TLS is spoken by; null to speak none
- * @param together which keys one command may have that is not cut by its keys
+ * @param compatibility how far the listener goes to look like one server
  */
 public record FrontOptions(
         ClientLimits limits,
         List<User> users,
         List<Subnet> allow,
         @Nullable TlsFiles tls,
-        MultiKeyRule together) {
+        Compatibility compatibility) {
 
     /** Whoever comes, without TLS, within {@link ClientLimits#DEFAULT}. */
     public static final FrontOptions OPEN =
-            new FrontOptions(ClientLimits.DEFAULT, List.of(), List.of(), null, MultiKeyRule.SAME_TAG);
+            new FrontOptions(ClientLimits.DEFAULT, List.of(), List.of(), null, Compatibility.DEFAULT);
 }

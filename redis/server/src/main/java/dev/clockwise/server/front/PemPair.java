@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * @param chain the certificate, and those that vouch for it
  */
-record PemPair(List<X509Certificate> chain, PrivateKey key) {
+public record PemPair(List<X509Certificate> chain, PrivateKey key) {
 
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
@@ -38,7 +38,7 @@ record PemPair(List<X509Certificate> chain, PrivateKey key) {
      * @throws IllegalArgumentException if it is none, or the key is not that of the certificate; nothing of the key is
      *     shown
      */
-    static PemPair parse(byte[] certificate, byte[] key) {
+    public static PemPair parse(byte[] certificate, byte[] key) {
         List<X509Certificate> chain = new ArrayList<>();
         try {
             for (Certificate each : CertificateFactory.getInstance("X.509")

@@ -24,10 +24,13 @@ public enum Gather {
     UNION("all values, each once"),
     /** Arrays of numbers, of which each is the smallest in its place. */
     SMALLEST("yes where all say so"),
-    /** Arrays of names and numbers by turns: the sum for each name, in the order of the first reply. */
-    SUM_BY_NAME("the sum for each name"),
-    /** The text of INFO: what can be added is, the rest is that of the first node. */
-    INFO("sums, and else the facts of the first node");
+    /** Arrays of names and numbers by turns: the largest for each name, in the order of the first reply. */
+    LARGEST_BY_NAME("the largest for each name"),
+
+    /** Names and values that all replies have alike; else an error that names those that differ. */
+    AGREED("if all nodes agree"),
+    /** The text of INFO: what can be added is, and what differs otherwise is left out. */
+    INFO("sums, the oldest version, and the facts that all share");
 
     private final String words;
 

@@ -84,20 +84,24 @@ enum KeyRule {
             return option(request, "block") > 0;
         }
 
-        /** Where an option is, or 0; none is behind STREAMS. */
+        /** Where an option is, or 0; none is behind STREAMS. The node judges unknown words. */
         private int option(Request request, String lowerCase) {
             int i = 1;
             while (i < request.arguments()) {
                 if (request.is(i, lowerCase)) {
                     return i;
-                } else if (request.is(i, "block") || request.is(i, "count")) {
+                } else if (request.is(i, "streams")) {
+                    return 0;
+                } else if (request.is(i, "block")
+                        || request.is(i, "count")
+                        || request.is(i, "claim")
+                        || request.is(i, "maxcount")
+                        || request.is(i, "maxsize")) {
                     i += 2;
                 } else if (request.is(i, "group")) {
                     i += 3;
-                } else if (request.is(i, "noack")) {
-                    i++;
                 } else {
-                    return 0;
+                    i++;
                 }
             }
             return 0;

@@ -23,7 +23,7 @@ class CommandsMarkdownTest {
             ## How commands are served
 
             * **Keys.** All keys of a command must be on one node. Give them one hash tag, as in `{user:42}:name` and `{user:42}:mail`.
-              Tags count only if the placement has one: `placement: { type: slots, tag: "{}" }`. Adding it later moves keys.
+              Tags count only if the placement has one: `placement: { type: slots, tag: "{}" }`. Adding it later moves keys. A [tag prefix](frameworks.md#tag-prefixes) counts as a tag. One node accepts all keys.
             * **In parts.** `MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH` are split by node. Each part is atomic, but the whole
               is not. `MGET` keeps the order of its keys, and has an error in place of each key whose node fails.
             * **Transactions** run on the node of their first key, or of `WATCH`. A command with keys of another node is refused.
@@ -46,7 +46,7 @@ class CommandsMarkdownTest {
             | `TOOLARGE` | the command was carried out, but the router has [no room](limits.md) for its reply | a read, in smaller parts |
             | `OUTCOMEUNKNOWN` | it was sent, and then the connection was lost, or no reply came in time (`timeouts.reply`): nobody knows whether it was done. A read whose connection is lost is tried once more first | where doing it twice does no harm: `SET` yes, `INCR` no |
             | `NOREPLICAS`, `KEYTOOLARGE` | [replication](replication.md#commands) refuses the write: nothing was sent | when the nodes are back; with a smaller key |
-            | `CROSSNODE` | its keys are at several nodes: nothing was sent | no: give the keys one hash tag, or send a command for each |
+            | `CROSSNODE` | its keys are at several nodes: nothing was sent | no: give the keys one hash tag, or send a command for each. [Frameworks](frameworks.md) has the setting for each |
             | `BUSY` | the node runs a script: nothing was done | yes, when the script has ended |
             | `TRYAGAIN` | a [move](router.md#during-a-move) held it too long, or the router learned of the move too late: nothing was done | yes, after a moment |
             | `EXECABORT` | a command of the transaction failed, or its keys were parted: none of it was done | yes |

@@ -150,6 +150,10 @@ class KeysTest {
 
     @Test
     void optionsAreReadAsTheCommandReadsThem() {
+        assertThat(keys("XREADGROUP", "GROUP", "g", "c", "CLAIM", "100", "STREAMS", "s", ">"))
+                .containsExactly("s");
+        assertThat(keys("XREAD", "MAXCOUNT", "5", "MAXSIZE", "9", "NEWER", "STREAMS", "s", "0"))
+                .containsExactly("s");
         assertThat(keys("XREADGROUP", "NOACK", "GROUP", "g", "streams", "STREAMS", "k", ">"))
                 .containsExactly("k");
         assertThat(keys("XREAD", "COUNT", "2", "STREAMS", "a", "b", "0", "0")).containsExactly("a", "b");

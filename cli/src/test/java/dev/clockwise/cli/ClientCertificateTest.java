@@ -1,0 +1,89 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.server.Server;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Servers with TLS and default settings demand a client certificate. */
+@Tag("long")
+class ClientCertificateTest {
+
+    private static final Path FILES =
+            Path.of("../redis/server/src/test/resources/tls").toAbsolutePath();
+    private static final String CERTIFICATE = FILES.resolve("server.crt").toString();
+    private static final String KEY = FILES.resolve("server.key").toString();
+
+    private static RedisServer server(int tlsPort) throws Exception {
+        return RedisServer.start(
+                "--tls-port",
+                "" + tlsPort,
+                "--tls-cert-file",
+                CERTIFICATE,
+                "--tls-key-file",
+                KEY,
+                "--tls-ca-cert-file",
+                CERTIFICATE,
+                "--maxmemory",
+                "100mb");
+    }
+
+    private static Server router(Path folder, String fields) throws Exception {
+        return Server.start(ServerDocument.parse(
+                "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: t.yaml, nodes: { tls: { ca: "
+                        + CERTIFICATE + fields + " } } }]\n",
+                folder.resolve("server.yaml")));
+    }
+
+    private static TestClient talk(Server router) throws Exception {
+        return new TestClient(router.clusters().get(0).listener().address().getPort());
+    }
+
+    private static CommandRun run(String line) {
+        return CommandRun.of(line.split(" ", -1));
+    }
+
+    @Test
+    void theRouterMoveAndAuditShowOne(@TempDir Path folder) throws Exception {
+        List<Integer> ports = FreePorts.take(2);
+        Path file = Files.writeString(
+                folder.resolve("t.yaml"),
+                "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + ports.get(0) + "' }]\n");
+        try (RedisServer first = server(ports.get(0));
+                RedisServer second = server(ports.get(1))) {
+            try (Server router = router(folder, "");
+                    TestClient talk = talk(router)) {
+                await().untilAsserted(() ->
+                        assertThat(talk.ask("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
+            }
+            String trust = " -t " + file + " --nodes-ca " + CERTIFICATE + " --nodes-certificate " + CERTIFICATE;
+            assertThat(run("audit" + trust).err()).contains("go together (was only --nodes-certificate)");
+            assertThat(run("audit" + trust + " --nodes-key " + FILES.resolve("other.key"))
+                            .err())
+                    .contains("the key is not that of the certificate");
+            trust += " --nodes-key " + KEY;
+            try (Server router = router(folder, ", certificate: " + CERTIFICATE + ", key: " + KEY);
+                    TestClient talk = talk(router)) {
+                assertThat(talk.ask("SET k v")).isEqualTo("+OK\r\n");
+                CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + trust);
+                assertThat(move.code()).as(move.text() + move.err()).isZero();
+                assertThat(talk.ask("GET k")).isEqualTo("$1\r\nv\r\n");
+                assertThat(run("audit" + trust).code()).isZero();
+            }
+            try (TestClient old = first.connect();
+                    TestClient now = second.connect()) {
+                assertThat(List.of(old.ask("EXISTS k"), now.ask("EXISTS k"))).containsExactly(":0\r\n", ":1\r\n");
+            }
+        }
+    }
+}
