@@ -56,6 +56,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.mover.preflight",
                         "dev.clockwise.placement",
                         "dev.clockwise.planner",
+                        "dev.clockwise.router.cluster",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.node",
                         "dev.clockwise.server..",

@@ -86,6 +86,10 @@ public final class AuditCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         int most = Numbers.whole("--budget", budget, 1, 1_000_000_000, "1000000");
+        if (name.isCluster()) {
+            throw new Fault(
+                    "audit does not go with cluster://, because a cluster refuses keys at the wrong node: use clockwise check");
+        }
         checkOptions();
         Revision revision = name.read();
         if (remove && revision.state() != Revision.State.PLAIN) {

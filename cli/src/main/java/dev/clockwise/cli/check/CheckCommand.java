@@ -11,6 +11,7 @@ import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.Numbers;
+import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
@@ -119,8 +120,13 @@ public final class CheckCommand implements Callable<Integer> {
         Balance shares = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));
         KeyReport accesses = keys == null ? null : count(KeySource.of(keys, raw), placement, shares);
         CheckInput input = new CheckInput(topology.words(), placement, shares, wanted, used, sizeOf, accesses, null);
-        CheckReport report =
-                Phase.of(terminal, "checking", () -> CheckReport.of(named, input.withLoad(loadOf), accept));
+        TopologyName name = topology.name();
+        CheckReport report = Phase.of(
+                terminal,
+                "checking",
+                () -> name != null && name.isCluster()
+                        ? CheckReport.ofCluster(name, input.withLoad(loadOf), accept)
+                        : CheckReport.of(named, input.withLoad(loadOf), accept));
         if (json) {
             CheckJson.print(report, terminal);
         } else {

@@ -3,6 +3,7 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.TopologyName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,6 +41,20 @@ record CheckReport(
                 input.balance(),
                 findings,
                 ReplicationCheck.hints(named.revision(), input.options()),
+                accepted,
+                input.keys(),
+                input.load());
+    }
+
+    /** Runs the checks of a Redis Cluster. */
+    static CheckReport ofCluster(TopologyName name, CheckInput input, Set<FindingName> accepted) {
+        List<Finding> findings = ClusterCheck.findings(name, input);
+        return new CheckReport(
+                name.toString(),
+                input.topology(),
+                input.balance(),
+                findings,
+                List.of(),
                 accepted,
                 input.keys(),
                 input.load());

@@ -36,7 +36,12 @@ public enum FindingName {
     HOT_KEY("one key, or the keys of one hash tag, are a large part of what their node should get (--keys)"),
     SKEWED_KEYS("the shares are even, but the accesses are not (--keys)"),
     NO_LOAD_CHECK("no load was measured since the last change (--load)"),
-    UNEVEN_LOAD("the measured load is more uneven than wanted (--load)");
+    UNEVEN_LOAD("the measured load is more uneven than wanted (--load)"),
+    OPEN_SLOTS("a cluster has slots that are half moved"),
+    NODES_DISAGREE("nodes of a cluster name different owners of a slot"),
+    UNCOVERED_SLOTS("slots of a cluster have no owner that answers"),
+    NO_REPLICA("a primary of a cluster has no replica"),
+    FULL_COVERAGE("a cluster stops all slots when one has no owner");
 
     private final String meaning;
 

@@ -11,6 +11,7 @@ import dev.clockwise.cli.plan.Publisher;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ServerOrder;
+import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.move.LastMove;
 import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.router.node.NodeAddress;
@@ -39,7 +40,7 @@ final class GoalOptions {
             names = {"-t", "--topology"},
             paramLabel = "STORE",
             description =
-                    "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY (default: the file of your up that has embedded nodes).")
+                    "What the routers follow: a file, zk://HOSTS/PATH, etcd://HOSTS/KEY or cluster://HOSTS (default: the file of your up that has embedded nodes).")
     private @Nullable TopologyName store;
 
     @Mixin
@@ -70,6 +71,14 @@ final class GoalOptions {
         return cancel;
     }
 
+    boolean reverses() {
+        return reverse;
+    }
+
+    WeightChange ofCluster() {
+        return edit.ofCluster();
+    }
+
     boolean setsReplicas() {
         return replicas != null;
     }
@@ -95,6 +104,10 @@ final class GoalOptions {
                 || (!documents.isEmpty() && (documents.size() != 2 || store != null))) {
             throw refused(
                     "name either BEFORE and AFTER, or -t with one of these: a change (--add, --remove, --weight, --replace, --placement, --replicas), --reverse, --cancel");
+        }
+        if (documents.stream().anyMatch(TopologyName::isCluster)) {
+            throw refused(
+                    "BEFORE and AFTER do not go with cluster://, because a cluster has no document: write -t cluster://… with --add, --remove or --weight");
         }
         if (!documents.isEmpty()) {
             return documents.get(0);

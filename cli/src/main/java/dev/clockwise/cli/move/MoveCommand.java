@@ -61,11 +61,12 @@ import picocli.CommandLine.Spec;
         footer = {
             "  clockwise move -t topology.yaml --add cache-5 --address cache-5=redis://10.0.0.5:6379",
             "  clockwise move -t zk://zk-1/cache --replace cache-2=redis://10.0.0.9:6379 --throttle 20MB/s",
+            "  clockwise move -t cluster://10.0.0.1:6379 --add 10.0.0.5:6379",
             "  clockwise move -t topology.yaml --replicas 2",
             "  clockwise move topology.yaml next.yaml --yes",
             "  clockwise move -t topology.yaml --reverse",
             "",
-            "Exit code 0 means that it is done, even if a warning reports leftover keys; 1 that it was not accepted, somebody else ended it, or a new owner may have lost keys; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md."
+            "Exit code 0 means that it is done, even if a warning reports leftover keys; 1 that it was not accepted, somebody else ended it, or a new owner may have lost keys; 2 that it was refused or failed; 130 after Ctrl-C. See docs/moving.md, and docs/cluster-moves.md for a Redis Cluster."
         })
 public final class MoveCommand implements Callable<Integer> {
 
@@ -136,6 +137,11 @@ public final class MoveCommand implements Callable<Integer> {
                 .withSaving(!noSave)
                 .withPatience(Duration.ofSeconds(Numbers.whole("--patience", patience, 1, 10, "1")));
         TopologyName origin = goal.origin();
+        if (origin.isCluster()) {
+            ClusterMove.Settings settings =
+                    new ClusterMove.Settings(options.throttle(), trust::addTo, allKeys, yes, force, json);
+            return new ClusterMove(terminal, origin, settings).run(goal, spec);
+        }
         origin.files().stream().filter(Files::exists).forEach(Publisher::requireWritable);
         try (TopologySource source =
                         Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
@@ -289,10 +295,7 @@ public final class MoveCommand implements Callable<Integer> {
             throw new Fault("the checks refuse this move ("
                     + preflight.findings().get(0).name() + "): see docs/moving.md; nothing was changed");
         }
-        String remedy = preflight.has(Finding.Level.RISK) && !force
-                ? ": remove each risk, or add --force to accept it"
-                : asks() ? "" : ": add --yes to accept this plan";
-        terminal.warn("not moved" + remedy + "; nothing was changed");
+        terminal.warn(MoveText.notMoved(preflight.has(Finding.Level.RISK) && !force, asks()));
         return Exit.FOUND;
     }
 

@@ -4,9 +4,11 @@ import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.plan.Plan;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.move.Outcome;
+import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.topology.json.Json;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,7 @@ final class MoveJson {
         }
     }
 
-    private static <T> void part(Json json, String name, @Nullable T part, BiConsumer<T, Json> writer) {
+    static <T> void part(Json json, String name, @Nullable T part, BiConsumer<T, Json> writer) {
         if (part == null) {
             json.nothing(name);
         } else {
@@ -67,9 +69,13 @@ final class MoveJson {
                 preflight.gains(),
                 gain -> json.object(() ->
                         json.node("id", gain.node()).number("keys", gain.keys()).number("bytes", gain.bytes())));
+        writeFindings(preflight.findings(), json);
+    }
+
+    static void writeFindings(List<Finding> findings, Json json) {
         json.array(
                 "findings",
-                preflight.findings(),
+                findings,
                 finding -> json.object(() -> json.text("level", MoveText.level(finding))
                         .text("name", finding.name())
                         .text("text", finding.text())));

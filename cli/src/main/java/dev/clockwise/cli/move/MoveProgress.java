@@ -128,7 +128,7 @@ public final class MoveProgress implements Progress, AutoCloseable {
         });
     }
 
-    private void figures(String text) {
+    void figures(String text) {
         long now = terminal.clock().getAsLong();
         if (terminal.errorScreen()) {
             printer.execute(() -> rewrite(Wording.cut("  " + text, terminal.columns() - 1)));

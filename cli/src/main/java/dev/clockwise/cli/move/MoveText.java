@@ -84,6 +84,14 @@ final class MoveText {
         terminal.line();
     }
 
+    /** The line for a plan that was not accepted. {@code asked} tells whether a person could answer. */
+    static String notMoved(boolean risky, boolean asked) {
+        String remedy = risky
+                ? ": remove each risk, or add --force to accept it"
+                : asked ? "" : ": add --yes to accept this plan";
+        return "not moved" + remedy + "; nothing was changed";
+    }
+
     static String level(Finding finding) {
         return finding.level().name().toLowerCase(Locale.ROOT);
     }
@@ -103,7 +111,7 @@ final class MoveText {
         terminal.line();
     }
 
-    private static String more(List<?> all) {
+    static String more(List<?> all) {
         return all.size() > LISTED ? "and " + Wording.count(all.size() - LISTED) + " more (--json lists all)" : "";
     }
 
@@ -192,7 +200,7 @@ final class MoveText {
         }
     }
 
-    private static String command(@Nullable TopologyName origin, String option) {
+    static String command(@Nullable TopologyName origin, String option) {
         return "clockwise move " + (origin == null ? "" : "-t " + Wording.shell(origin.toString()) + " ") + option;
     }
 

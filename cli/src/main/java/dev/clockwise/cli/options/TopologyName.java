@@ -1,5 +1,7 @@
 package dev.clockwise.cli.options;
 
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.router.cluster.ClusterAddress;
@@ -81,8 +83,16 @@ public final class TopologyName {
             }
         }
         try (TopologySource source = isCluster() ? ClusterSource.open(text) : TopologySource.open(text)) {
-            return source.current();
+            return isCluster() ? withoutAddresses(source.current()) : source.current();
         }
+    }
+
+    /** The id of a cluster's node says where it is. Its address only adds the login, which no report or file may have. */
+    private static Revision withoutAddresses(Revision revision) {
+        Topology read = revision.topology();
+        List<Node> nodes =
+                read.nodes().stream().map(node -> node.withAddress(null)).toList();
+        return revision.withTopology(Topology.of(read.rule(), nodes).withEpoch(read.epoch()));
     }
 
     /** An argument without the login and the options of the address in it. */

@@ -42,7 +42,7 @@ public final class TopologyOptions {
             names = {"-t", "--topology"},
             paramLabel = "FILE",
             description =
-                    "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY. Verbs that only read it take - for standard input.")
+                    "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY; or a Redis Cluster, cluster://HOSTS. Verbs that only read it take - for standard input.")
     private @Nullable TopologyName file;
 
     @Option(

@@ -3,6 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.ClusterOptions;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.NodeLists.Setting;
@@ -10,15 +11,19 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.topology.text.Wording;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -80,6 +85,39 @@ public final class ChangeOptions {
                 ? next
                 : Phase.of(terminal, "planning", () -> planner.get().plan(from, next));
         return new NamedTopology(before.name(), before.revision().then(planned));
+    }
+
+    /** The change of a Redis Cluster that {@code --add}, {@code --remove} and {@code --weight} name. */
+    public WeightChange ofCluster() {
+        return new WeightChange(
+                weighted("--add", added),
+                items("--remove", removed)
+                        .map(item -> ClusterOptions.server("--remove", item))
+                        .toList(),
+                weighted("--weight", weights));
+    }
+
+    private static Stream<String> items(String option, List<String> lists) {
+        return lists.stream().flatMap(list -> NodeLists.items(option, list).stream());
+    }
+
+    private static Map<String, BigDecimal> weighted(String option, List<String> lists) {
+        List<Node> nodes = new ArrayList<>();
+        for (String item : items(option, lists).toList()) {
+            int equals = item.contains("@") ? -1 : item.lastIndexOf('=');
+            Node node = Node.of(ClusterOptions.server(
+                    option, equals < 0 ? item : item.substring(0, equals).strip()));
+            if (equals < 0 && option.equals("--weight")) {
+                throw new Fault("--weight must be ID=VALUE (was " + Wording.quoted(item) + ")");
+            }
+            nodes.add(
+                    equals < 0
+                            ? node
+                            : TopologyOptions.weighing(
+                                    node, item.substring(equals + 1).strip()));
+        }
+        requireOnce(option, nodes.stream().map(Node::id));
+        return nodes.stream().collect(Collectors.toMap(Node::id, Node::weight));
     }
 
     /** The same nodes under another rule, without the points and attributes that it does not take. */

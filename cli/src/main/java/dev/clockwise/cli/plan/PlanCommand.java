@@ -1,5 +1,9 @@
 package dev.clockwise.cli.plan;
 
+import dev.clockwise.cli.options.ClusterOptions;
+import dev.clockwise.mover.cluster.SlotTransfer;
+import dev.clockwise.mover.cluster.WeightChange;
+
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
@@ -70,6 +74,9 @@ public final class PlanCommand implements Callable<Integer> {
     /** Null unless routers were asked. */
     private @Nullable LoadForecast forecast;
 
+    /** Null unless the slots of a Redis Cluster are planned. */
+    private @Nullable List<SlotTransfer> slots;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -134,8 +141,15 @@ public final class PlanCommand implements Callable<Integer> {
         if (cold != null && keys == null) {
             throw new Fault("--cold lists which of the user's keys move: name them with --keys FILE");
         }
+        if (isCluster()) {
+            ClusterOptions.refuseOtherChanges(spec);
+            ClusterOptions.refuse(spec, "a slot cannot change its owner without its keys: use clockwise move", "--apply");
+        }
         NamedTopology before = before();
         NamedTopology after = after(before);
+        if (isCluster() && before.topology().rule().equals(after.topology().rule())) {
+            slots = SlotTransfer.between(before.topology(), after.topology());
+        }
         apply.check(origin(), before.revision(), after);
         try {
             PlanReport report = planAndWrite(before, after);
@@ -161,8 +175,13 @@ public final class PlanCommand implements Callable<Integer> {
                 && (!report.flows().isEmpty()
                         || report.changesCopies()
                         || report.changes().ofAddressesOnly())
+<<<<<<< HEAD
                 && after.nodes().stream()
                         .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*"))) {
+=======
+                && (isCluster() || after.nodes().stream()
+                        .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*")))) {
+>>>>>>> e99b7de7 (wip)
             terminal.printEvenUnread(() -> terminal.line(
                     Styled.dim("To make this change under traffic and take the keys along, use clockwise move.")));
         }
@@ -184,8 +203,8 @@ public final class PlanCommand implements Callable<Integer> {
             }
             PlanReport.Changes changes = new TopologyChanges(before, after).report(save != null || apply.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
-            // A replica holds the keys that it may come to own.
-            OldValues old = stored.stored()
+            // A replica holds the keys that it may come to own. In a cluster, move looks for old values.
+            OldValues old = stored.stored() || isCluster() || documents.stream().anyMatch(TopologyName::isCluster)
                     ? OldValues.NONE
                     : Phase.of(
                             terminal,
@@ -219,10 +238,13 @@ public final class PlanCommand implements Callable<Integer> {
     private void print(PlanReport report) {
         try {
             if (json) {
-                PlanJson.print(report, forecast, terminal);
+                PlanJson.print(report, forecast, slots, terminal);
                 terminal.out().flush();
                 written.forEach(terminal::report);
             } else {
+                if (slots != null) {
+                    SlotRanges.print(slots, terminal);
+                }
                 new PlanText(report, terminal).print();
                 if (forecast != null) {
                     terminal.line();
@@ -255,6 +277,11 @@ public final class PlanCommand implements Callable<Integer> {
     /** Where the topology before comes from; null for {@code --nodes}. */
     private @Nullable TopologyName origin() {
         return documents.isEmpty() ? topology.name() : documents.get(0);
+    }
+
+    private boolean isCluster() {
+        TopologyName origin = origin();
+        return origin != null && origin.isCluster();
     }
 
     private OutputFiles files() {
@@ -305,6 +332,13 @@ public final class PlanCommand implements Callable<Integer> {
     }
 
     private NamedTopology after(NamedTopology before) {
+        if (documents.isEmpty() && isCluster()) {
+            WeightChange change = edit.ofCluster();
+            change.servers().stream()
+                    .filter(server -> !change.added().containsKey(server) && before.topology().node(server).isEmpty())
+                    .forEach(server -> terminal.report("note: " + server + " is no primary of the cluster"));
+            return new NamedTopology(before.name(), before.revision().then(change.applyTo(before.topology())));
+        }
         return documents.isEmpty() ? edit.of(before, topology.placementAfter(), terminal) : read(documents.get(1));
     }
 

@@ -6,7 +6,9 @@ import dev.clockwise.cli.load.LoadForecast;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.topology.json.Json;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Prints a {@link PlanReport} as one JSON document. */
@@ -20,9 +22,13 @@ final class PlanJson {
         this.json = json;
     }
 
-    static void print(PlanReport report, @Nullable LoadForecast load, Terminal terminal) {
+    static void print(
+            PlanReport report, @Nullable LoadForecast load, @Nullable List<SlotTransfer> slots, Terminal terminal) {
         try (Json json = new Json(terminal.out())) {
             json.object(() -> {
+                if (slots != null) {
+                    SlotRanges.write(slots, json);
+                }
                 new PlanJson(report, json).body();
                 if (load != null) {
                     load.write(json);

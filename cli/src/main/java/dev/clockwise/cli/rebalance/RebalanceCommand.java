@@ -45,7 +45,7 @@ public final class RebalanceCommand implements Callable<Integer> {
             names = {"-t", "--topology"},
             required = true,
             paramLabel = "STORE",
-            description = "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+            description = "What the routers follow: a file, zk://HOSTS/PATH, etcd://HOSTS/KEY or cluster://HOSTS.")
     private TopologyName store = TopologyName.UNSET;
 
     @Mixin

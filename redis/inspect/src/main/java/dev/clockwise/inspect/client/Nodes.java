@@ -7,6 +7,7 @@ import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
@@ -96,6 +97,16 @@ public final class Nodes implements AutoCloseable {
             loops.close();
             throw e;
         }
+    }
+
+    /** Nodes of a Redis Cluster, with an event loop of their own. A cluster has no fence, so none is read. */
+    public static Nodes unfenced(UnaryOperator<NodeOptions> options) {
+        NodeOptions chosen = options.apply(
+                NodeOptions.of(MOVER + "visit-" + ProcessHandle.current().pid()));
+        EventLoops loops = EventLoops.start("clockwise-mover", 1);
+        EventLoop loop = loops.loops().get(0);
+        Dialer dialer = new Dialer(loops, loop, chosen, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        return new Nodes(loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> 0), loops::close);
     }
 
     /** Whether a move was under way at the version of this fence. That shows that a mover has been at the server. */

@@ -1,0 +1,119 @@
+package dev.clockwise.cli;
+
+import static dev.clockwise.cli.trial.ClusterNodes.ask;
+import static dev.clockwise.cli.trial.ClusterNodes.askAll;
+import static dev.clockwise.cli.trial.ClusterNodes.server;
+import static dev.clockwise.cli.trial.ClusterNodes.until;
+import static dev.clockwise.cli.trial.ClusterNodes.view;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.local.RedisBinary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** A primary is replaced while a mover has one of its slots open. */
+@Tag("long")
+@ExtendWith(StateFolder.class)
+class ClusterFailoverTest {
+    private static final int KEYS = 120;
+
+    @Test
+    void theSourceFailsOverOnPurpose() throws Exception {
+        trial("source", "FAILOVER");
+    }
+
+    @ParameterizedTest
+    @Tag("exhaustive")
+    @CsvSource({"target, FAILOVER", "source, KILL", "target, KILL", "source, STOP", "target, STOP"})
+    void eitherSideIsReplaced(String side, String how) throws Exception {
+        trial(side, how);
+    }
+
+    private static void trial(String side, String how) throws Exception {
+        assumeFalse(RedisBinary.chosen().isAtLeast(8, 4), "this server opens no slots");
+        try (LocalCluster cluster = LocalCluster.start(3, 1)) {
+            String change = " -t " + cluster.name() + " --weight "
+                    + server(cluster.primaries().get(1)) + "=1.002";
+            JsonNode transfer = CommandRun.expecting(0, "plan --json" + change)
+                    .json()
+                    .get("slots")
+                    .get(0);
+            assertThat(transfer.get("from").asString())
+                    .isEqualTo(server(cluster.primaries().get(0)));
+            int slot = Integer.parseInt(transfer.get("ranges").get(0).asString().split("-", -1)[0]);
+            List<LocalRedis> primaries = new ArrayList<>(cluster.primaries());
+            int tag = askAll(
+                            primaries.get(0),
+                            IntStream.range(0, 200_000)
+                                    .mapToObj(i -> "CLUSTER KEYSLOT " + i)
+                                    .toList())
+                    .indexOf("" + slot);
+            List<String> keys = IntStream.range(0, KEYS)
+                    .mapToObj(key -> "{" + tag + "}" + key)
+                    .toList();
+            askAll(
+                    primaries.get(0),
+                    keys.stream().map(key -> "SET " + key + " " + key).toList());
+
+            CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
+                    () -> CommandRun.expecting(0, "move --yes --throttle 40keys/s" + change),
+                    task -> new Thread(task).start());
+            // The mover waits for a second behind its first keys. Both replicas must have that step, for they copy
+            // asynchronously.
+            until(
+                    "the first keys have moved",
+                    () -> move.isDone()
+                            || (!ask(cluster.replicas().get(1), "DBSIZE").equals("0")
+                                    && ask(cluster.replicas().get(0), "DBSIZE")
+                                            .equals(ask(primaries.get(0), "DBSIZE"))));
+            int shard = side.equals("source") ? 0 : 1;
+            LocalRedis old = primaries.get(shard);
+            LocalRedis successor = cluster.replicas().get(shard);
+            assertThat(view(old).open()).hasSize(1);
+            if (how.equals("FAILOVER")) {
+                ask(successor, "CLUSTER FAILOVER");
+            } else {
+                signal(how, old);
+            }
+            until("the replica has taken over", () -> view(successor).self().slotCount() > 0);
+            primaries.set(shard, successor);
+            move.join();
+            if (how.equals("STOP")) {
+                signal("CONT", old);
+                until("the old primary follows", () -> view(old).self().isReplica());
+            }
+
+            assertThat(askAll(
+                            primaries.get(1),
+                            keys.stream().map(key -> "GET " + key).toList()))
+                    .isEqualTo(keys);
+            assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("0");
+            assertThat(view(primaries.get(1)).self().slotCount()).isBetween(5468, 5469);
+            assertThat(CommandRun.expecting(1, "check -t " + cluster.name()).text())
+                    .doesNotContain("open-slots", "nodes-disagree", "uncovered-slots");
+            CommandRun.expecting(0, "move --yes --reverse -t " + cluster.name());
+            assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("" + KEYS);
+        }
+    }
+
+    private static void signal(String signal, LocalRedis node) throws Exception {
+        assertThat(new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "kill -" + signal + " " + node.process().pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+}

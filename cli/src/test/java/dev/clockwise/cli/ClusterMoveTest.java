@@ -1,0 +1,292 @@
+package dev.clockwise.cli;
+
+import static dev.clockwise.cli.trial.ClusterNodes.PASSWORD;
+import static dev.clockwise.cli.trial.ClusterNodes.ask;
+import static dev.clockwise.cli.trial.ClusterNodes.askAll;
+import static dev.clockwise.cli.trial.ClusterNodes.assertAgree;
+import static dev.clockwise.cli.trial.ClusterNodes.id;
+import static dev.clockwise.cli.trial.ClusterNodes.server;
+import static dev.clockwise.cli.trial.ClusterNodes.until;
+import static dev.clockwise.cli.trial.ClusterNodes.view;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.cluster.ClusterMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The verbs on one real cluster with a password. Each test leaves the slots as it found them. */
+@Tag("long")
+@ExtendWith(StateFolder.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class ClusterMoveTest {
+    /** The slot of the tag {@code {b}}, which the first primary owns. */
+    private static final int SLOT = 3300;
+
+    private LocalCluster cluster;
+    private LocalRedis first;
+    private LocalRedis second;
+    private String name;
+    private List<List<ClusterMember.Range>> table;
+
+    @BeforeAll
+    void start() throws Exception {
+        cluster = LocalCluster.start(
+                2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "15000");
+        first = cluster.primaries().get(0);
+        second = cluster.primaries().get(1);
+        name = cluster.name().replace("//", "//:" + PASSWORD + "@");
+        table = table();
+    }
+
+    @AfterEach
+    void allIsAsBefore() {
+        cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
+        assertThat(table()).isEqualTo(table);
+        assertAgree(cluster.primaries());
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private List<List<ClusterMember.Range>> table() {
+        return cluster.primaries().stream()
+                .map(primary -> view(primary).self().slots())
+                .toList();
+    }
+
+    private CommandRun run(int code, String verb, String options) {
+        CommandRun run = CommandRun.expecting(code, (verb + " -t " + name + " " + options).strip());
+        assertThat(run.text() + run.err()).doesNotContain(PASSWORD);
+        return run;
+    }
+
+    /** Puts a key into each of so many slots at the first primary, about. */
+    private void fill(int keys) {
+        askAll(
+                first,
+                IntStream.range(0, 2 * keys)
+                        .mapToObj(key -> "SET k" + key + " v")
+                        .toList());
+    }
+
+    @Test
+    void aPlanShowsRangesFirstAndNoLogin(@TempDir Path folder) throws IOException {
+        Path saved = folder.resolve("next.yaml");
+        Path page = folder.resolve("plan.html");
+        String change = "--add 127.0.0.1:1=2";
+        assertThat(run(0, "plan", change + " --save " + saved + " --html " + page)
+                        .lines())
+                .startsWith("8,192 slots move:");
+        assertThat(Files.readString(saved) + Files.readString(page))
+                .contains(server(first))
+                .doesNotContain(PASSWORD);
+        assertThat(run(0, "plan", change + " --json").json().get("slots"))
+                .hasSize(2)
+                .allSatisfy(transfer -> assertThat(transfer.get("ranges")).hasSize(1));
+        assertThat(CommandRun.expecting(0, "plan " + name + " " + saved).lines())
+                .startsWith("8,192 slots move:");
+        assertThat(CommandRun.expecting(1, "diff " + name + " " + saved).text()).doesNotContain(PASSWORD);
+        assertThat(CommandRun.expecting(2, "move " + name + " " + saved).err())
+                .contains("BEFORE and AFTER do not go with cluster://");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"owner, {b}", "explain, {b}", "explain, {b} --json", "balance, --json"})
+    void verbsThatReadNameTheOwner(String verb, String options) {
+        assertThat(run(0, verb, options).text()).contains(server(first));
+    }
+
+    @Test
+    void compareTakesTheNodes() {
+        assertThat(run(0, "compare", "").text()).contains("2 nodes");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            plan | --add 127.0.0.1:1 --apply | --apply does not go with cluster://
+            plan | --placement ring | --placement does not go with cluster://
+            move | --zone a=b | --zone does not go with cluster://
+            move | --replace a=b | write --add NEW --remove OLD
+            move | --replicas 2 | --replicas does not go with cluster://
+            move | --reverse --no-save | --no-save does not go with cluster://
+            move | --reverse --patience 2 | --patience does not go with cluster://
+            move | --reverse --throttle 1ms | --throttle in ms does not go with cluster://
+            move | --add cache-5 | as HOST:PORT (was "cache-5")
+            move | --add redis://:s3cret@127.0.0.1:1 | the login and TLS come from -t
+            move | --weight 127.0.0.1:1=2 | or write --add 127.0.0.1:1=2
+            move | --add 127.0.0.1:1 --remove 127.0.0.1:1 | is named twice
+            audit | --json | use clockwise check
+            recover | --yes | clockwise check
+            topology show | --json | clockwise check
+            topology history | --json | clockwise check
+            topology routers | --json | clockwise check
+            """)
+    void whatMakesNoSenseIsRefusedInOneLine(String verb, String options, String line) {
+        assertThat(run(2, verb, options).err()).hasLineCount(1).contains(line);
+    }
+
+    @Test
+    void aJoinerMustBeAnEmptyClusterNode() throws Exception {
+        try (LocalRedis plain = LocalRedis.start("--requirepass", PASSWORD);
+                LocalRedis other = cluster.spare()) {
+            assertThat(run(2, "move", "--yes --add " + server(plain)).text())
+                    .contains("start it with cluster-enabled yes");
+            ask(other, "CLUSTER ADDSLOTS 1");
+            assertThat(run(2, "move", "--yes --add " + server(other)).text()).contains("belongs to another cluster");
+        }
+        assertThat(run(2, "move", "--yes --remove " + server(first) + " --weight " + server(second) + "=0")
+                        .err())
+                .contains("keep one");
+    }
+
+    @Test
+    void bigKeysAndLackOfRoomAreNamedBeforeTheMove() {
+        ask(first, "SETRANGE {b}big 3000000 x");
+        ask(second, "CONFIG SET maxmemory 3mb");
+        CommandRun run = run(1, "move", "--yes --remove " + server(first));
+        ask(second, "CONFIG SET maxmemory 0");
+        assertThat(run.text()).contains("{b}big", "risk (memory): " + server(second));
+        assertThat(run(1, "move", "--remove " + server(first)).err()).contains("add --yes");
+    }
+
+    @Test
+    void aNodeJoinsIsDrainedReturnsAndLeaves() throws Exception {
+        fill(2000);
+        String keys = ask(first, "DBSIZE");
+        try (LocalRedis joiner = cluster.spare()) {
+            String add = "--yes --add localhost:" + joiner.port() + "=0.01";
+            assertThat(run(0, "move", add + " --json")
+                            .json()
+                            .at("/outcome/slots")
+                            .asInt())
+                    .isBetween(81, 82);
+            assertThat(run(0, "move", add).text()).contains("Nothing to move.");
+            assertThat(ask(joiner, "DBSIZE")).isNotEqualTo("0");
+            run(0, "move", "--yes --reverse");
+            assertThat(table()).isEqualTo(table);
+            assertThat(view(joiner).members()).hasSize(1);
+            assertThat(run(0, "move", "--remove " + server(joiner)).text())
+                    .contains("is not in the cluster", "Nothing to move.");
+        }
+        assertThat(ask(first, "DBSIZE")).isEqualTo(keys);
+    }
+
+    @Test
+    void aSecondMoverIsRefusedAndCancelEndsTheFirst() {
+        fill(4000);
+        CompletableFuture<CommandRun> slow = CompletableFuture.supplyAsync(
+                () -> run(1, "move", "--yes --throttle 2keys/s --weight " + server(second) + "=2"),
+                task -> new Thread(task).start());
+        until("a slot has moved", () -> slow.isDone() || !table().equals(table));
+        assertThat(run(2, "move", "--yes --weight " + server(first) + "=2").err())
+                .contains("another move of this cluster runs");
+        run(0, "move", "--cancel");
+        assertThat(slow.join().text()).contains("no slot is open");
+        assertThat(table()).isNotEqualTo(table);
+        run(0, "move", "--yes --reverse");
+    }
+
+    /** The steps are those that a mover has done before it died. Slots that it did not want are moved back. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "import",
+                "migrate",
+                "import migrate",
+                "import migrate one",
+                "import migrate one forget",
+                "import migrate one two own"
+            })
+    void anOpenSlotIsNamedAndClosed(String steps) {
+        askAll(first, List.of("SET {b}one 1", "SET {b}two 2"));
+        String slot = "CLUSTER SETSLOT " + SLOT;
+        for (String step : steps.split(" ", -1)) {
+            assertThat(
+                            switch (step) {
+                                case "import" -> ask(second, slot + " IMPORTING " + id(first));
+                                case "migrate" -> ask(first, slot + " MIGRATING " + id(second));
+                                case "forget" -> ask(second, slot + " STABLE");
+                                case "own" -> ask(second, slot + " NODE " + id(second));
+                                default ->
+                                    ask(
+                                            first,
+                                            "MIGRATE 127.0.0.1 " + second.port() + " {b}" + step + " 0 60000 AUTH "
+                                                    + PASSWORD);
+                            })
+                    .isEqualTo("+OK");
+        }
+        if (!steps.endsWith("own")) {
+            assertThat(run(1, "check", "").text()).contains("open-slots", "slots are open: " + SLOT);
+        }
+        run(0, "move", "--yes --weight " + server(first) + "=1");
+        assertAgree(cluster.primaries());
+        LocalRedis owner = ask(first, "EXISTS {b}one").equals("1") ? first : second;
+        assertThat(ask(owner, "MGET {b}one {b}two")).isEqualTo("1\n2");
+        if (!table().equals(table)) {
+            restoreTable();
+        }
+    }
+
+    /** The plan has evened the shares out by another slot than the one that was open. */
+    private void restoreTable() {
+        cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
+        for (int i = 0; i < 2; i++) {
+            LocalRedis owner = cluster.primaries().get(i);
+            LocalRedis other = cluster.primaries().get(1 - i);
+            ClusterMember.Range own = table.get(i).get(0);
+            for (ClusterMember.Range range : view(other).self().slots()) {
+                if (range.first() >= own.first() && range.first() <= own.last()) {
+                    String slot = "CLUSTER SETSLOT " + range.first();
+                    until(
+                            "the epoch is known",
+                            () -> view(owner).epoch() >= view(other).self().epoch());
+                    askAll(owner, List.of(slot + " IMPORTING " + id(other), slot + " NODE " + id(owner)));
+                    ask(other, slot + " NODE " + id(owner));
+                }
+            }
+        }
+    }
+
+    @Test
+    void oldKeysAtATargetAreNotBroughtBack() {
+        ask(first, "SET {b}one new");
+        askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
+        assertThat(run(2, "move", "--cancel").err()).contains("such as \"{b}old\"");
+        askAll(second, List.of("ASKING", "DEL {b}old"));
+        run(0, "move", "--cancel");
+        assertThat(ask(first, "GET {b}one")).isEqualTo("new");
+    }
+
+    @Test
+    void checkNamesWhatAClusterLacks() {
+        assertThat(run(1, "check", "--json").json().get("findings").findValuesAsString("name"))
+                .containsExactly("no-replica", "full-coverage", "no-hot-key-strategy", "no-load-check");
+        ask(first, "CLUSTER DELSLOTS " + SLOT);
+        assertThat(run(1, "check", "").text()).contains("nodes-disagree", "uncovered-slots", "owns the slots " + SLOT);
+        ask(first, "CLUSTER ADDSLOTS " + SLOT);
+        until(
+                "the cluster serves",
+                () -> ask(first, "CLUSTER INFO").contains("cluster_state:ok")
+                        && ask(second, "CLUSTER INFO").contains("cluster_state:ok"));
+    }
+}

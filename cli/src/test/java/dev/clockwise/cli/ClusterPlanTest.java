@@ -1,0 +1,116 @@
+package dev.clockwise.cli;
+
+import static dev.clockwise.cli.trial.ClusterNodes.ask;
+import static dev.clockwise.cli.trial.ClusterNodes.id;
+import static dev.clockwise.cli.trial.ClusterNodes.server;
+import static dev.clockwise.cli.trial.ClusterNodes.until;
+import static dev.clockwise.cli.trial.ClusterNodes.view;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.cli.trial.ClusterNodes;
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.testkit.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** Compares plans for random real clusters with those of {@code redis-cli --cluster rebalance}. */
+@Tag("long")
+class ClusterPlanTest {
+    private static final Pattern MOVING = Pattern.compile("Moving (\\d+) slots");
+
+    @Test
+    void aPlanMovesNoMoreSlotsThanRedisCli() throws Exception {
+        compare(3);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void norDoFiftyPlans() throws Exception {
+        compare(50);
+    }
+
+    private static void compare(int clusters) throws Exception {
+        String cli = Peer.named("redis-cli").require().toString();
+        try (LocalCluster servers = LocalCluster.start(1, 0)) {
+            for (int seed = 0; seed < clusters; seed++) {
+                Random random = new Random(seed);
+                List<LocalRedis> nodes = new ArrayList<>();
+                for (int count = 3 + random.nextInt(5); count > 0; count--) {
+                    nodes.add(servers.spare());
+                }
+                form(nodes, random);
+                List<String> theirs = new ArrayList<>(List.of(
+                        cli,
+                        "--cluster",
+                        "rebalance",
+                        server(nodes.get(0)),
+                        "--cluster-simulate",
+                        "--cluster-use-empty-masters",
+                        "--cluster-threshold",
+                        "0.000001",
+                        "--cluster-weight"));
+                List<String> ours =
+                        new ArrayList<>(List.of("plan", "--json", "-t", "cluster://" + server(nodes.get(0))));
+                for (LocalRedis node : nodes) {
+                    int weight = seed % 2 == 0 || node.equals(nodes.get(0)) ? 1 : random.nextInt(4);
+                    theirs.add(id(node) + "=" + weight);
+                    ours.addAll(List.of("--weight", server(node) + "=" + weight));
+                }
+                Process peer =
+                        new ProcessBuilder(theirs).redirectErrorStream(true).start();
+                String said = new String(peer.getInputStream().readAllBytes(), UTF_8);
+                assertThat(peer.waitFor()).as(said).isZero();
+                int moved = CommandRun.of(ours.toArray(String[]::new)).json().get("slots").findValues("count").stream()
+                        .mapToInt(JsonNode::asInt)
+                        .sum();
+                assertThat(moved)
+                        .as("seed %d", seed)
+                        .isPositive()
+                        .isLessThanOrEqualTo(MOVING.matcher(said)
+                                .results()
+                                .mapToInt(line -> Integer.parseInt(line.group(1)))
+                                .sum());
+                nodes.forEach(LocalRedis::close);
+            }
+        }
+    }
+
+    /** Runs of slots go to random nodes. The last node gets none. */
+    private static void form(List<LocalRedis> nodes, Random random) {
+        for (int first = 0; first < ClusterView.SLOTS; ) {
+            int end = Math.min(ClusterView.SLOTS, first + 1 + random.nextInt(3000));
+            ask(
+                    nodes.get(random.nextInt(nodes.size() - 1)),
+                    IntStream.range(first, end)
+                            .mapToObj(Integer::toString)
+                            .collect(Collectors.joining(" ", "CLUSTER ADDSLOTS ", "")));
+            first = end;
+        }
+        for (int i = 0; i < nodes.size(); i++) {
+            for (LocalRedis other : nodes.subList(0, i)) {
+                ask(nodes.get(i), "CLUSTER MEET 127.0.0.1 " + other.port());
+            }
+        }
+        until(
+                "all nodes know all slots",
+                () -> nodes.stream()
+                        .map(ClusterNodes::view)
+                        .allMatch(view -> view.members().size() == nodes.size()
+                                && view.primaries().size() == nodes.size()
+                                && view.members().stream()
+                                                .mapToInt(ClusterMember::slotCount)
+                                                .sum()
+                                        == ClusterView.SLOTS));
+    }
+}

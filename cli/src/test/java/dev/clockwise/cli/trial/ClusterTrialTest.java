@@ -1,0 +1,127 @@
+package dev.clockwise.cli.trial;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.local.RedisBinary;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.testkit.OtherServers;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node joins a real cluster, leaves and returns under checked traffic, while the mover's process is killed at random. */
+@Tag("long")
+class ClusterTrialTest {
+    private static final String ADD = "--add";
+    private static final String REMOVE = "--remove";
+    private static final String BY_KEY = "moving slot by slot";
+    private static final String ATOMIC = "the servers move ranges";
+
+    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final Random random = new Random(seed);
+
+    @Test
+    void aSmallShare() throws Exception {
+        trial(
+                RedisServer.version(),
+                RedisServer.version().isAtLeast(8, 4) ? ATOMIC : BY_KEY,
+                0,
+                "0.02",
+                1,
+                ADD,
+                REMOVE,
+                ADD);
+    }
+
+    @Test
+    void aSmallShareOnRedis8() throws Exception {
+        trial(OtherServers.redis8(), ATOMIC, 0, "0.02", 1, ADD);
+    }
+
+    @Test
+    void aSmallShareOnValkey() throws Exception {
+        trial(OtherServers.valkey(), ATOMIC, 0, "0.02", 1, ADD);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aWholeShare() throws Exception {
+        trial(
+                RedisServer.version(),
+                RedisServer.version().isAtLeast(8, 4) ? ATOMIC : BY_KEY,
+                1,
+                "1",
+                8,
+                ADD,
+                REMOVE,
+                ADD);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aWholeShareOnRedis8() throws Exception {
+        trial(OtherServers.redis8(), ATOMIC, 1, "1", 8, ADD, REMOVE, ADD);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aWholeShareOnValkey() throws Exception {
+        trial(OtherServers.valkey(), ATOMIC, 1, "1", 8, ADD, REMOVE, ADD);
+    }
+
+    private void trial(RedisBinary binary, String driver, int replicas, String weight, int kills, String... changes)
+            throws Exception {
+        try (Site site = new Site()) {
+            LocalCluster cluster = site.own(LocalCluster.start(binary, 3, replicas, "--cluster-node-timeout", "15000"));
+            LocalRedis joiner = cluster.spare();
+            List<LocalRedis> others = Stream.concat(cluster.primaries().stream(), cluster.replicas().stream())
+                    .toList();
+            List<LocalRedis> all =
+                    Stream.concat(others.stream(), Stream.of(joiner)).toList();
+            ClusterTraffic traffic = site.own(new ClusterTraffic(cluster.name(), replicas == 0 ? 1000 : 5000));
+            byte[] library =
+                    "#!lua name=lib\nredis.register_function('answer', function() return 42 end)".getBytes(UTF_8);
+            for (LocalRedis primary : binary.isAtLeast(7, 0) ? cluster.primaries() : List.<LocalRedis>of()) {
+                try (TestClient talk = Replies.connect(primary.port())) {
+                    talk.ask("FUNCTION".getBytes(UTF_8), "LOAD".getBytes(UTF_8), library);
+                }
+            }
+            for (String change : changes) {
+                boolean joins = change.equals(ADD);
+                String node = ClusterNodes.server(joiner) + (joins ? "=" + weight : "");
+                for (int kill = 0; kill < kills; kill++) {
+                    // The throttle leaves work for the later kills.
+                    Program move = site.startMove(
+                            cluster.name(), change, node, "--throttle", replicas == 0 ? "200keys/s" : "600keys/s");
+                    move.awaitLine(kills == 1 ? driver : "\\{|.* (joins|leaves) |closing|" + driver);
+                    Thread.sleep(random.nextInt(kills == 1 ? 100 : 700));
+                    move.kill();
+                }
+                site.startMove(cluster.name(), change, node).awaitSuccess();
+                ClusterNodes.assertAgree(joins ? all : others);
+                double share = joins ? Double.parseDouble(weight) : 0;
+                assertThat((double) ClusterNodes.view(joiner).self().slotCount())
+                        .as("seed %d", seed)
+                        .isCloseTo(ClusterView.SLOTS * share / (3 + share), within(1.0));
+            }
+            int keys = traffic.finish();
+            List<LocalRedis> primaries = Stream.concat(cluster.primaries().stream(), Stream.of(joiner))
+                    .toList();
+            assertThat(primaries.stream()
+                            .mapToInt(primary -> Integer.parseInt(ClusterNodes.ask(primary, "DBSIZE")))
+                            .sum())
+                    .isEqualTo(keys);
+            if (binary.isAtLeast(7, 0)) {
+                assertThat(ClusterNodes.ask(joiner, "FCALL answer 0")).isEqualTo("42");
+            }
+        }
+    }
+}

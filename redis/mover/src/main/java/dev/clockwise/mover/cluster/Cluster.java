@@ -1,0 +1,293 @@
+package dev.clockwise.mover.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.Nodes;
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.resp.Value;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Connections to the nodes of one Redis Cluster. Its methods wait, and throw {@link MoveException}. Not thread-safe. */
+public final class Cluster {
+    /** A node that is slower is asked again later, so that its failover is noticed meanwhile. */
+    private static final int REPLY_SECONDS = 3;
+
+    /** A second try does not help against these. */
+    private static final Pattern LASTING = Pattern.compile(
+            "NOPERM|NOAUTH|WRONGPASS|OOM|unknown (sub)?command|support disabled|payload version|Bad data format");
+
+    private final ClusterAddress address;
+    private final Nodes nodes;
+    private final Map<String, AsyncNodeClient> lines = new HashMap<>();
+    private List<ClusterMember> members = List.of();
+    private String clientName = "";
+
+    private Cluster(ClusterAddress address, UnaryOperator<NodeOptions> options) {
+        this.address = address;
+        nodes = Nodes.unfenced(given -> address.secured(options.apply(given)));
+    }
+
+    /**
+     * Works with the cluster at {@code cluster://…}, and then closes the connections.
+     *
+     * @throws IllegalArgumentException if the nodes do not let the work begin. A mover that runs reports in its result instead
+     */
+    public static <T> T visit(String name, UnaryOperator<NodeOptions> options, Function<Cluster, T> work) {
+        Cluster cluster = new Cluster(ClusterAddress.parse(name), options);
+        try {
+            return work.apply(cluster);
+        } catch (MoveException e) {
+            throw new IllegalArgumentException(e.getMessage() + "; nothing was changed", e);
+        } finally {
+            cluster.nodes.close();
+        }
+    }
+
+    ClusterAddress address() {
+        return address;
+    }
+
+    String host(String server) {
+        return NodeAddress.of(address.node(server)).host();
+    }
+
+    /** Asks all members for their views, and the named servers too. Those need not be members. */
+    ClusterSnapshot read(Collection<String> named) {
+        Map<String, ClusterView> answers = new HashMap<>();
+        Map<String, String> silent = new TreeMap<>();
+        if (members.isEmpty()) {
+            members = firstView(answers, silent).members();
+        }
+        askViews(named, answers, silent);
+        // The second round reaches the members that only the first one has told of.
+        for (int round = 0; round < 2; round++) {
+            askViews(
+                    members.stream()
+                            .filter(Cluster::isWorthAsking)
+                            .map(ClusterMember::server)
+                            .toList(),
+                    answers,
+                    silent);
+            members = members.stream()
+                    .flatMap(member -> Stream.ofNullable(answers.get(member.server()))
+                            .filter(view -> view.self().id().equals(member.id())))
+                    .filter(view -> view.self().slotCount() > 0)
+                    .max(Comparator.comparingLong(ClusterView::epoch))
+                    .map(ClusterView::members)
+                    .orElse(members);
+        }
+        return new ClusterSnapshot(members, answers, silent);
+    }
+
+    /** Like {@link #read}, but it gives the nodes two seconds to answer and to agree. */
+    public ClusterSnapshot readSettled(Collection<String> named) {
+        long start = System.nanoTime();
+        ClusterSnapshot now = read(named);
+        while (!(now.problems().isEmpty() && now.disagreeing().isEmpty())
+                && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(2)) {
+            nodes.pause(TimeUnit.MILLISECONDS.toNanos(100)).join();
+            now = read(named);
+        }
+        return now;
+    }
+
+    private static boolean isWorthAsking(ClusterMember member) {
+        return (member.isPrimary() || member.isReplica())
+                && member.port() > 0
+                && !(member.hasFailed() && member.slots().isEmpty());
+    }
+
+    private ClusterView firstView(Map<String, ClusterView> answers, Map<String, String> silent) {
+        for (String seed : address.seeds()) {
+            askViews(List.of(seed), answers, silent);
+            ClusterView view = answers.get(seed);
+            if (view != null && view.members().stream().anyMatch(member -> member.slotCount() > 0)) {
+                return view;
+            }
+        }
+        throw new MoveException(address + " cannot be read: "
+                + Wording.list(
+                        address.seeds().stream()
+                                .map(seed ->
+                                        silent.getOrDefault(seed, seed + " knows no node with slots: name a member"))
+                                .toList(),
+                        3));
+    }
+
+    private void askViews(Collection<String> servers, Map<String, ClusterView> answers, Map<String, String> silent) {
+        Map<String, CompletableFuture<Value>> replies = new LinkedHashMap<>();
+        servers.stream()
+                .filter(server -> !answers.containsKey(server) && !silent.containsKey(server))
+                .distinct()
+                .forEach(server -> replies.put(server, send(server, words("CLUSTER NODES"))));
+        replies.forEach((server, reply) -> {
+            try {
+                String text =
+                        checked(server, "CLUSTER NODES", await(server, reply)).toString();
+                answers.put(server, ClusterView.parse(text, NodeAddress.of(address.node(server))));
+            } catch (MoveException | IllegalArgumentException e) {
+                silent.put(server, String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    /** Gives this name to all connections, from their next command on. */
+    void name(String name) {
+        clientName = name;
+        lines.values().forEach(AsyncNodeClient::close);
+        lines.clear();
+    }
+
+    /** The words of a command, which spaces separate. */
+    static List<byte[]> words(String command) {
+        return Stream.of(command.split(" ", -1))
+                .map(word -> word.getBytes(UTF_8))
+                .toList();
+    }
+
+    /** The same with one more word, of any bytes. */
+    static List<byte[]> words(String command, Value last) {
+        return Stream.concat(words(command).stream(), Stream.of(bytes(last))).toList();
+    }
+
+    static byte[] bytes(Value text) {
+        return text instanceof Value.Text known
+                ? known.bytes()
+                : text.toString().getBytes(UTF_8);
+    }
+
+    /** The reply to a command. An error reply is thrown. */
+    Value ask(String server, String command) {
+        return askAll(server, List.of(command)).get(0);
+    }
+
+    /** The same for several commands in one pipeline. */
+    List<Value> askAll(String server, List<String> commands) {
+        List<Value> replies =
+                tryAll(server, commands.stream().map(Cluster::words).toList());
+        return IntStream.range(0, replies.size())
+                .mapToObj(i -> checked(server, commands.get(i), replies.get(i)))
+                .toList();
+    }
+
+    /** The reply to a command, which may be an error. */
+    Value attempt(String server, List<byte[]> command) {
+        return await(server, send(server, command));
+    }
+
+    /** The same for several commands in one pipeline. */
+    List<Value> tryAll(String server, List<List<byte[]>> commands) {
+        List<CompletableFuture<Value>> replies =
+                commands.stream().map(command -> send(server, command)).toList();
+        return replies.stream().map(reply -> await(server, reply)).toList();
+    }
+
+    /** Throws a reply that is an error. A server that lacks a command repeats its arguments, so that part is cut off. */
+    static Value checked(String server, String command, Value reply) {
+        if (reply instanceof Value.Error error) {
+            throw failure(server + " refuses " + command, error.text().replaceFirst(", with args beginning.*", ""));
+        }
+        return reply;
+    }
+
+    static MoveException failure(String what, String error) {
+        String line = what + " (" + error.strip() + ")";
+        return LASTING.matcher(error).find() ? new MoveException(line) : MoveException.retryable(line);
+    }
+
+    /** The fields of a reply such as that of {@code INFO}. */
+    Map<String, String> fields(String server, String command) {
+        return ask(server, command)
+                .toString()
+                .lines()
+                .map(line -> line.split(":", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first));
+    }
+
+    /** How many keys a server has in each of these slots. */
+    List<Long> counts(String server, List<Integer> slots) {
+        return askAll(
+                        server,
+                        slots.stream()
+                                .map(slot -> "CLUSTER COUNTKEYSINSLOT " + slot)
+                                .toList())
+                .stream()
+                .map(count -> Long.valueOf(count.toString()))
+                .toList();
+    }
+
+    /** Whether a server stops when any slot has no owner. It is false if the server does not tell. */
+    public boolean requiresFullCoverage(String server) {
+        Value reply = attempt(server, words("CONFIG GET cluster-require-full-coverage"));
+        return String.valueOf(map(reply).get("cluster-require-full-coverage")).equals("yes");
+    }
+
+    /** The elements of an array; none for any other reply. */
+    static List<Value> list(Value reply) {
+        return reply instanceof Value.Values many ? many.values() : List.of();
+    }
+
+    /** An array of names and values by turns. */
+    static Map<String, Value> map(Value reply) {
+        Map<String, Value> map = new HashMap<>();
+        List<Value> parts = list(reply);
+        for (int i = 0; i + 1 < parts.size(); i += 2) {
+            map.put(parts.get(i).toString(), parts.get(i + 1));
+        }
+        return map;
+    }
+
+    private CompletableFuture<Value> send(String server, List<byte[]> command) {
+        AsyncNodeClient line = lines.get(server);
+        if (line == null) {
+            line = nodes.line(address.node(server));
+            lines.put(server, line);
+            if (!clientName.isEmpty()) {
+                CompletableFuture<?> unused = line.ask("CLIENT", "SETNAME", clientName);
+            }
+        }
+        return line.send(command.toArray(byte[][]::new));
+    }
+
+    private Value await(String server, CompletableFuture<Value> reply) {
+        String why;
+        try {
+            return reply.get(REPLY_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            why = String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+        } catch (TimeoutException e) {
+            why = server + " does not answer";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MoveException("interrupted", e);
+        }
+        Optional.ofNullable(lines.remove(server)).ifPresent(AsyncNodeClient::close);
+        throw MoveException.retryable(why);
+    }
+}

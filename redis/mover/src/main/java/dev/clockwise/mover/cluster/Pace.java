@@ -1,0 +1,90 @@
+package dev.clockwise.mover.cluster;
+
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.Throttle;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+
+/** Counts what a move has done, keeps it to its rates, and tells it when to stop. Only {@link #stop} is thread-safe. */
+final class Pace {
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int NAP_MILLIS = 50;
+
+    private final long keysPerSecond;
+    private final BooleanSupplier cancelled;
+    private final BiConsumer<Integer, Long> report;
+
+    private volatile boolean stopped;
+    private long lookedAt = System.nanoTime();
+    private long due = System.nanoTime();
+    private long keys;
+    private int slots;
+
+    /** {@code cancelled} is asked once a second. */
+    Pace(Throttle throttle, long bytesPerKey, BooleanSupplier cancelled, BiConsumer<Integer, Long> report) {
+        long byBytes = throttle.bytesPerSecond() == 0
+                ? Long.MAX_VALUE
+                : Math.max(1, throttle.bytesPerSecond() / Math.max(1, bytesPerKey));
+        this.keysPerSecond = throttle.keysPerSecond() == 0 ? byBytes : Math.min(byBytes, throttle.keysPerSecond());
+        this.cancelled = cancelled;
+        this.report = report;
+    }
+
+    /** {@link Long#MAX_VALUE} if there is no limit. */
+    long keysPerSecond() {
+        return keysPerSecond;
+    }
+
+    long keys() {
+        return keys;
+    }
+
+    int slots() {
+        return slots;
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    /** Like {@link #isStopped}, but it asks no server. */
+    boolean wasStopped() {
+        return stopped;
+    }
+
+    boolean isStopped() {
+        if (!stopped && System.nanoTime() - lookedAt > LOOK_NANOS) {
+            lookedAt = System.nanoTime();
+            if (cancelled.getAsBoolean()) {
+                stop();
+            }
+        }
+        return stopped;
+    }
+
+    /** Notes work that is done. */
+    void moved(int moreSlots, long moreKeys) {
+        slots += moreSlots;
+        keys += moreKeys;
+        due += (long) (1e9 * moreKeys / keysPerSecond);
+        report.accept(slots, keys);
+    }
+
+    /** Waits until the rates allow more work, or the move is stopped. */
+    void await() {
+        while (due - System.nanoTime() > 0 && !isStopped()) {
+            nap();
+        }
+        due = System.nanoTime() - Math.min(System.nanoTime() - due, TimeUnit.MILLISECONDS.toNanos(2 * NAP_MILLIS));
+    }
+
+    static void nap() {
+        try {
+            Thread.sleep(NAP_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MoveException("interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package dev.clockwise.mover.cluster;
+
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * What the servers say before slots move. It changes nothing.
+ *
+ * @param keys how many keys the slots have
+ * @param bytes about so much memory they take
+ * @param sawAll whether each key was measured, or else a sample
+ * @param bigKeys the largest first
+ * @param findings the heaviest first
+ */
+public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings) {
+    private static final int SAMPLE = 20_000;
+
+    /** So many slots are read in one pipeline. */
+    private static final int SLOTS = 64;
+
+    /** Checks what is left of a goal. */
+    public static SlotPreflight of(Cluster cluster, ClusterSnapshot now, SlotGoal goal, boolean allKeys) {
+        List<Finding> findings = new ArrayList<>();
+        goal.joining(now).forEach(server -> joiner(cluster, now, server).ifPresent(findings::add));
+        if (findings.stream().anyMatch(finding -> finding.level() == Finding.Level.REFUSED)) {
+            findings.sort(Comparator.comparing(Finding::level));
+            return new SlotPreflight(0, 0, false, List.of(), findings);
+        }
+        if (!now.open().isEmpty()) {
+            findings.add(new Finding(
+                    Finding.Level.WARNING,
+                    "open-slots",
+                    "the open slots " + SlotTransfer.text(now.open()) + " are closed first"));
+        }
+        List<SlotTransfer> transfers = goal.transfers(now);
+        long keys = 0;
+        for (SlotTransfer transfer : transfers) {
+            keys += cluster.counts(transfer.source(), transfer.slots()).stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+        }
+        boolean all = allKeys || keys <= SAMPLE;
+        int eachSlot = all ? Integer.MAX_VALUE : 1 + SAMPLE / SlotTransfer.count(transfers);
+        List<BigKey> big = new ArrayList<>();
+        Map<String, Long> gains = new TreeMap<>();
+        for (SlotTransfer transfer : transfers) {
+            List<Integer> slots = transfer.slots();
+            for (int from = 0; from < slots.size(); from += SLOTS) {
+                List<Integer> some = slots.subList(from, Math.min(slots.size(), from + SLOTS));
+                gains.merge(transfer.target(), measure(cluster, transfer.source(), some, eachSlot, big), Long::sum);
+            }
+            version(cluster, transfer).ifPresent(findings::add);
+        }
+        gains.forEach((target, bytes) -> room(cluster, target, bytes).ifPresent(findings::add));
+        big.sort(Comparator.comparingLong(BigKey::bytes).reversed());
+        findings.sort(Comparator.comparing(Finding::level));
+        return new SlotPreflight(
+                keys, gains.values().stream().mapToLong(Long::longValue).sum(), all, big, findings);
+    }
+
+    /** Whether a finding has this level. */
+    public boolean has(Finding.Level level) {
+        return findings.stream().anyMatch(finding -> finding.level() == level);
+    }
+
+    private static Optional<Finding> joiner(Cluster cluster, ClusterSnapshot now, String server) {
+        ClusterView view = now.answerOf(server).orElse(null);
+        String why;
+        if (view == null) {
+            why = now.whySilent(server) + ": start it with cluster-enabled yes, and with the login of the others";
+        } else if (view.self().slotCount() > 0 || (view.members().size() > 1 && !now.knowsMembers(view))) {
+            why = server + " belongs to another cluster: name an empty server";
+        } else if (view.self().isReplica()) {
+            return Optional.of(new Finding(
+                    Finding.Level.WARNING,
+                    "replica",
+                    server + " is a replica now: it drops its copy, and its primary has one replica less"));
+        } else if (!cluster.ask(server, "DBSIZE").toString().equals("0")) {
+            why = server + " holds keys: name an empty server";
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(Finding.Level.REFUSED, "joiner", why));
+    }
+
+    /** The memory of some slots. Keys that were not read count as the mean of the small ones. Big keys are added to {@code big}. */
+    private static long measure(Cluster cluster, String server, List<Integer> slots, int eachSlot, List<BigKey> big) {
+        long count = cluster.counts(server, slots).stream()
+                .mapToLong(Long::longValue)
+                .sum();
+        List<Value> keys = cluster
+                .askAll(
+                        server,
+                        slots.stream()
+                                .map(slot -> "CLUSTER GETKEYSINSLOT " + slot + " " + Math.min(eachSlot, count))
+                                .toList())
+                .stream()
+                .flatMap(reply -> Cluster.list(reply).stream())
+                .toList();
+        long bigBytes = 0;
+        LongSummaryStatistics small = new LongSummaryStatistics();
+        for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH) {
+            List<Value> some = keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH));
+            List<Value> sizes = cluster.tryAll(
+                    server,
+                    some.stream().map(key -> Cluster.words("MEMORY USAGE", key)).toList());
+            for (int i = 0; i < some.size(); i++) {
+                if (sizes.get(i).toString().startsWith("NOPERM")) {
+                    Cluster.checked(server, "MEMORY USAGE", sizes.get(i));
+                }
+                // Any other reply means that the key has gone meanwhile.
+                long bytes = sizes.get(i) instanceof Value.Number size ? size.number() : 0;
+                if (bytes > BigKey.BYTES) {
+                    String type = cluster.attempt(server, Cluster.words("TYPE", some.get(i)))
+                            .toString();
+                    big.add(new BigKey(Cluster.bytes(some.get(i)), type, 0, bytes, true));
+                    bigBytes += bytes;
+                } else {
+                    small.accept(bytes);
+                }
+            }
+        }
+        return bigBytes + small.getSum() + (long) (small.getAverage() * Math.max(0, count - keys.size()));
+    }
+
+    /** Redis imports past its limit, and then evicts. */
+    private static Optional<Finding> room(Cluster cluster, String target, long bytes) {
+        Map<String, String> memory = cluster.fields(target, "INFO memory");
+        long limit = Long.parseLong(memory.getOrDefault("maxmemory", "0"));
+        long free = Math.max(0, limit - Long.parseLong(memory.getOrDefault("used_memory", "0")));
+        // MEMORY USAGE leaves out the server's own tables.
+        return limit == 0 || bytes + bytes / 4 <= free
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        Finding.Level.RISK,
+                        "memory",
+                        target + " gains about " + Wording.bytes(bytes) + " and needs a quarter more, but has "
+                                + Wording.bytes(free)
+                                + " free, so it would evict or refuse keys: raise its maxmemory, or lower its weight"));
+    }
+
+    private static Optional<Finding> version(Cluster cluster, SlotTransfer transfer) {
+        String from = version(cluster, transfer.source());
+        String to = version(cluster, transfer.target());
+        int[] source = numbers(from);
+        // Valkey reads what Redis 7.2 writes. Later versions of the two have formats of their own.
+        boolean readable = from.startsWith("Valkey") == to.startsWith("Valkey")
+                ? Arrays.compare(source, numbers(to)) <= 0
+                : to.startsWith("Valkey") && Arrays.compare(source, new int[] {7, 2}) <= 0;
+        return readable
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        Finding.Level.RISK,
+                        "version",
+                        transfer.target() + " runs " + to + ", and may not read the keys of " + transfer.source()
+                                + " with " + from + ": give it that version"));
+    }
+
+    private static String version(Cluster cluster, String server) {
+        Map<String, String> info = cluster.fields(server, "INFO server");
+        return info.containsKey("valkey_version")
+                ? "Valkey " + info.get("valkey_version")
+                : "Redis " + info.get("redis_version");
+    }
+
+    private static int[] numbers(String version) {
+        return Pattern.compile("\\d{1,4}")
+                .matcher(version)
+                .results()
+                .limit(2)
+                .mapToInt(number -> Integer.parseInt(number.group()))
+                .toArray();
+    }
+}

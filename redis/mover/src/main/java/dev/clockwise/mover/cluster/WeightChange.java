@@ -1,0 +1,88 @@
+package dev.clockwise.mover.cluster;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.planner.Planner;
+import dev.clockwise.topology.text.Wording;
+import java.math.BigDecimal;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A change of a cluster as a command names it. A cluster stores no weights, so the same change gives the same shares at any
+ * time: also when it is done in part, or whole.
+ *
+ * @param added the servers that join, as {@code HOST:PORT}, with their weights
+ * @param removed the servers that leave
+ * @param weights of other primaries; each that owns slots and is not named has weight 1
+ */
+public record WeightChange(Map<String, BigDecimal> added, List<String> removed, Map<String, BigDecimal> weights) {
+
+    /** All servers that it names. */
+    public List<String> servers() {
+        return Stream.of(added.keySet(), removed, weights.keySet())
+                .flatMap(Collection::stream)
+                .toList();
+    }
+
+    /** The change as options, in one order. */
+    public String words() {
+        return Stream.of(
+                        added.entrySet().stream().map(entry -> "--add " + entry),
+                        removed.stream().map(server -> "--remove " + server),
+                        weights.entrySet().stream().map(entry -> "--weight " + entry))
+                .flatMap(Stream::sorted)
+                .collect(Collectors.joining(" "));
+    }
+
+    /**
+     * The topology with the right shares that is the fewest slots away.
+     *
+     * @throws IllegalArgumentException if the change does not fit these nodes
+     */
+    public Topology applyTo(Topology before) {
+        return applyTo(before, UnaryOperator.identity());
+    }
+
+    /** The same, where {@code ids} gives the id of the node at each server. */
+    Topology applyTo(Topology before, UnaryOperator<String> ids) {
+        List<String> named = servers().stream().map(ids).toList();
+        for (String id : named) {
+            if (Collections.frequency(named, id) > 1) {
+                throw new IllegalArgumentException(id + " is named twice: name it once; nothing was changed");
+            }
+        }
+        Map<String, Node> nodes = new TreeMap<>();
+        before.nodes().forEach(node -> nodes.put(node.id(), node));
+        removed.stream().map(ids).forEach(nodes::remove);
+        weights.forEach((server, weight) -> {
+            // A drained primary may have become a replica by itself.
+            if (nodes.computeIfPresent(ids.apply(server), (id, node) -> node.withWeight(weight)) == null
+                    && weight.signum() > 0) {
+                throw new IllegalArgumentException(
+                        "--weight names " + server + ", which is no primary of the cluster: name one of "
+                                + Wording.list(List.copyOf(nodes.keySet()), 5) + ", or write --add " + server + "="
+                                + weight.toPlainString() + "; nothing was changed");
+            }
+        });
+        added.forEach((server, weight) -> {
+            String id = ids.apply(server);
+            nodes.put(id, nodes.getOrDefault(id, Node.of(id)).withWeight(weight));
+        });
+        if (nodes.values().stream().noneMatch(Node::isActive)) {
+            throw new IllegalArgumentException(
+                    "no primary with a weight above 0 would be left: keep one, or add one; nothing was changed");
+        }
+        return Planner.of(before.rule())
+                .orElseThrow()
+                .plan(
+                        before,
+                        Topology.of(before.rule(), List.copyOf(nodes.values())).withEpoch(before.nextEpoch()));
+    }
+}
