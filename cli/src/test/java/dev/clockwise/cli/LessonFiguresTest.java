@@ -58,10 +58,16 @@ class LessonFiguresTest extends InBrowser {
         weight();
         next("copies");
         copies();
+        next("crash");
+        crash();
         next("miss");
         miss();
         next("full");
         full();
+        next("join");
+        join();
+        next("rules");
+        rules();
         next("load");
         load();
     }
@@ -257,6 +263,53 @@ class LessonFiguresTest extends InBrowser {
                 .asString();
         assertThat(expected.get(ServedPage.NODES.indexOf(hot))).endsWith(" " + text(".core b"));
         assertThat("node-" + text(".core .badge")).isEqualTo(hot);
+    }
+
+    /** On a ring, a key's replica is the node that would own it without its primary. */
+    private void crash() throws Exception {
+        choose('B');
+        rest("A,C,D,E ");
+        List<Map<String, Long>> keys = new ArrayList<>();
+        for (JsonNode balance : printed()) {
+            Map<String, Long> owned = new TreeMap<>();
+            balance.get("nodes").forEach(node -> owned.put(node.get("id").asString(), node.get("keys").asLong()));
+            keys.add(owned);
+        }
+        List<String> expected = new ArrayList<>();
+        keys.get(0).forEach((id, was) -> {
+            Long now = keys.get(1).get(id);
+            expected.add(was.equals(now) ? was.toString() : was + " → " + (now == null ? "crashed" : now));
+        });
+        assertThat(texts(".figure")).isEqualTo(expected);
+        assertThat(text(".core")).isEqualTo("replicas answer " + keys.get(0).get("B") + " keys of B, 0 are lost");
+    }
+
+    private void join() throws Exception {
+        String moved = printed().get(0).at("/moved/keys").asString();
+        assertThat(texts(".core"))
+                .containsExactly("cold " + moved + " of 1,000 keys miss", "by a move 0 of 1,000 keys miss");
+        assertThat(text("figcaption")).contains("copies the " + moved + " keys");
+    }
+
+    private void rules() throws Exception {
+        assertThat(assertRules()).as("a node leaves from the middle").containsExactly(false, false, true);
+        tabTo(".choice button:last-child");
+        browser.press("Enter");
+        rest("--remove E");
+        assertThat(assertRules()).as("the last node leaves").containsOnly(false);
+        tabTo(".rules li:nth-child(2) button");
+        browser.press("Enter");
+        await(".core", "rendezvous " + texts(".rules .figure").get(1) + " of");
+    }
+
+    /** Each rule shows what its plan counts. Returns for each whether it moves keys needlessly. */
+    private List<Boolean> assertRules() throws Exception {
+        List<JsonNode> plans = printed();
+        assertThat(texts(".rules .figure"))
+                .isEqualTo(plans.stream().map(plan -> plan.at("/moved/keys").asString()).toList());
+        assertThat(texts(".rules .needless"))
+                .isEqualTo(plans.stream().map(plan -> plan.at("/needless/keys").asString() + " needless").toList());
+        return plans.stream().map(plan -> plan.at("/needless/keys").asLong() > 0).toList();
     }
 
     /** The rows show the shares that the scene's commands print, before and after. Returns these shares. */

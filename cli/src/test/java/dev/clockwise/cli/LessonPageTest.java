@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LessonPageTest extends InBrowser {
 
     private static final List<String> SCENES =
-            List.of("arrival", "key", "loss", "points", "weight", "copies", "miss", "full", "load");
+            List.of("arrival", "key", "loss", "points", "weight", "copies", "crash", "miss", "full", "join", "rules", "load");
     private static final String TOKEN = "0123456789abcdef";
 
     @AutoClose
@@ -53,6 +53,10 @@ class LessonPageTest extends InBrowser {
                             "JSON.stringify(document.querySelector('.stage > figure .disc').getBoundingClientRect())")
                     .asString());
             assertReadable();
+            assertThat(text(".say").split(" ", -1)).as(scene).hasSizeLessThanOrEqualTo(40);
+            if (!scene.equals("load")) {
+                assertThat(texts(".heads + .rows")).as("%s: column heads", scene).hasSameSizeAs(texts(".rows"));
+            }
             for (int step = 0; step < 20; step++) {
                 browser.press("Shift+ArrowLeft");
                 assertNothingOverlaps();
@@ -63,6 +67,10 @@ class LessonPageTest extends InBrowser {
                         .asDouble())
                 .as("the scenes leave room for the last button")
                 .isLessThan(width);
+        assertThat(browser.eval("[...document.querySelectorAll('.time a')].every(a => a.scrollWidth <= a.clientWidth)")
+                        .asBoolean())
+                .as("each name fits its tab")
+                .isTrue();
         assertThat(places).as("the ring stays in its place").hasSize(1);
     }
 

@@ -142,6 +142,12 @@ class PlanPageTest extends InBrowser {
                 .startsWith("rgb(");
     }
 
+    @Test
+    void aNewNodeWithOnePointHasItsMark() {
+        plan("--nodes", "A,B,C,D", "--placement", "lesson", "--points", "1", "--add", "E");
+        assertThat(texts(".pin")).containsOnlyOnce("E");
+    }
+
     /** The policy holds, and the other tests would see a complaint. */
     @Test
     void aForeignScriptIsRefused() throws IOException {

@@ -1,5 +1,8 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.PlacementRule;
+import dev.clockwise.placement.JumpRule;
+import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.server.page.Lesson;
@@ -30,6 +33,23 @@ final class LessonPages {
     static Answer modulo(Query query) {
         query.allow("nodes", "nodesAfter");
         return Answer.json(200, json -> Lesson.modulo(json, ring(query), ringAfter(query)));
+    }
+
+    static Answer owners(Query query) {
+        query.allow("placement", "nodes", "points", "nodesAfter");
+        String type = Objects.requireNonNullElse(query.text("placement"), "lesson");
+        PlacementRule rule = switch (type) {
+            case "lesson" -> Lesson.rule(points(query));
+            case "rendezvous" -> RendezvousRule.NATIVE;
+            case "jump" -> JumpRule.NATIVE;
+            default -> throw new BadQueryException("placement must be lesson, rendezvous or jump (was \"" + type + "\")");
+        };
+        return Answer.json(200, json -> Lesson.owners(json, rule, nodes(query, "nodes"), nodesAfter(query)));
+    }
+
+    static Answer replicas(Query query) {
+        query.allow("nodes", "points");
+        return Answer.json(200, json -> Lesson.replicas(json, ring(query)));
     }
 
     static Answer count(Query query) {
@@ -65,8 +85,11 @@ final class LessonPages {
     }
 
     private static Placement ringAfter(Query query) {
-        List<Node> nodes = nodes(query, query.text("nodesAfter") == null ? "nodes" : "nodesAfter");
-        return Lesson.ring(nodes, query.whole("pointsAfter", points(query), MOST_POINTS));
+        return Lesson.ring(nodesAfter(query), query.whole("pointsAfter", points(query), MOST_POINTS));
+    }
+
+    private static List<Node> nodesAfter(Query query) {
+        return nodes(query, query.text("nodesAfter") == null ? "nodes" : "nodesAfter");
     }
 
     private static int points(Query query) {

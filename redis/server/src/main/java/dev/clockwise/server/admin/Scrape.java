@@ -114,6 +114,10 @@ final class Scrape {
 
     private void moves() {
         gauge(
+                "clockwise_move_running",
+                "1 from when a move begins to copy keys until it switches or is cancelled, else 0.",
+                (of, out) -> out.put(flag(of.table().revision().next().isPresent())));
+        gauge(
                 "clockwise_move_holding",
                 "1 while a move lets commands wait, else 0.",
                 (of, out) -> out.put(flag(of.table().holds())));

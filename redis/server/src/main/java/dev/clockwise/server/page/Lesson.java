@@ -1,5 +1,8 @@
 package dev.clockwise.server.page;
 
+import dev.clockwise.PreferenceList;
+import dev.clockwise.placement.Listing;
+import java.util.function.Function;
 import dev.clockwise.Explanation;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
@@ -91,8 +94,33 @@ public final class Lesson {
         owners(json, modulo.place(before.topology()), modulo.place(after.topology()));
     }
 
-    /** Writes the points of a ring, or none if they are too many to get a letter each. */
-    private static void points(Json json, String name, Placement ring) {
+    /** Writes who owns each drawn key if another rule places them on these nodes, numbered in their order. */
+    public static void owners(Json json, PlacementRule rule, List<Node> before, List<Node> after) {
+        json.text("before", letters(rule, before)).text("after", letters(rule, after));
+    }
+
+    private static String letters(PlacementRule rule, List<Node> nodes) {
+        List<Node> numbered = IntStream.range(0, nodes.size())
+                .mapToObj(i -> nodes.get(i).withAttribute(Listing.ORDER, Integer.toString(i)))
+                .toList();
+        Placement placement = Placement.of(Topology.of(rule, rule.attributes().contains(Listing.ORDER) ? numbered : nodes));
+        return IntStream.range(0, DRAWN.length)
+                .mapToObj(i -> placement.owner("user:" + i).id())
+                .collect(Collectors.joining());
+    }
+
+    /** Writes who keeps the second copy of each drawn key, and of each point's arc. A single node is its own replica. */
+    public static void replicas(Json json, Placement ring) {
+        Function<Position, String> replica = position -> {
+            PreferenceList holders = ring.ownersAt(position, 2);
+            return holders.get(holders.size() - 1).id();
+        };
+        json.text("keys", Arrays.stream(DRAWN).mapToObj(Position::of).map(replica).collect(Collectors.joining()))
+                .text("points", points(ring).keySet().stream().map(replica).collect(Collectors.joining()));
+    }
+
+    /** The points of a ring, or none if they are too many to get a letter each. */
+    private static Map<Position, Node> points(Placement ring) {
         Map<Position, Node> points = new TreeMap<>();
         Position from = Position.of(0);
         boolean few = ((Partition) ring.ownership()).cells() <= MOST_POINTS;
@@ -104,9 +132,13 @@ public final class Lesson {
             }
             from = Position.of(point.low() + 1);
         }
+        return points;
+    }
+
+    private static void points(Json json, String name, Placement ring) {
         json.array(
                 name,
-                List.copyOf(points.entrySet()),
+                List.copyOf(points(ring).entrySet()),
                 point -> json.object(() -> json.node("node", point.getValue())
                         .number("turn", Frame.rounded(Frame.turn(HASH.space(), point.getKey())))));
     }

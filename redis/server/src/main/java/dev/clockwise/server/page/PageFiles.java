@@ -31,7 +31,7 @@ public final class PageFiles {
     public static List<String> names() {
         return Stream.concat(
                         STAGE.stream(),
-                        Stream.of("lesson.js", "scenes.js", "cache.js", "load.js", "server.js", "page.css", "icon.svg"))
+                        Stream.of("lesson.js", "scenes.js", "cache.js", "changes.js", "load.js", "server.js", "page.css", "icon.svg"))
                 .toList();
     }
 

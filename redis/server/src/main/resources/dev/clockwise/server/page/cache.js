@@ -42,7 +42,7 @@ export async function miss(ask) {
         title: html`First a miss, <br>then a hit.`,
         text: html`${badge(D)} lacks ${ran.key}, so your program asks the slow database and stores the answer. Each key that moves costs such a miss.`,
         panel: html`
-          ${rows(list, { full: ran.databaseMicros, named: true, label: 'Commands' })}
+          ${rows(list, { full: ran.databaseMicros, named: true, label: 'Commands', heads: ['Step and reply', 'time'] })}
           <p class="hint">Measured on a real Redis. The database’s time is assumed. <button @click=${again}>Run it again</button></p>`,
         disc: {
           drawing: [
@@ -93,8 +93,8 @@ export async function full(ask) {
         title: html`Memory is full. <br>One key must go.`,
         text: html`You read <b>${read}</b>, then add <b>${added}</b>. To make room, Redis evicts the key that was unused the longest.`,
         panel: html`
-          ${rows(list, { full: before[names[0]], choose, verb: 'Read', label: 'Keys' })}
-          <p class="hint">Time unused, preset at the start. Press a key to read it.</p>`,
+          ${rows(list, { full: before[names[0]], choose, verb: 'Read', label: 'Keys', heads: ['Key', 'unused for'] })}
+          <p class="hint">The times are preset. Press a key to read it.</p>`,
         disc: {
           drawing: [
             names.map((name, i) => slot(name, i, during(filled, i, i + 1), name === read ? 0 : used, evicted.includes(name) ? out : 0)),

@@ -1,5 +1,6 @@
 // The lesson: which scenes there are, and which one the address names.
 import { full, miss } from './cache.js';
+import { crash, join, rules } from './changes.js';
 import { load } from './load.js';
 import { arrival, copies, key, loss, points, weight } from './scenes.js';
 import { ask } from './server.js';
@@ -12,8 +13,11 @@ const SCENES = [
   { id: 'points', name: 'Points', open: points },
   { id: 'weight', name: 'Weight', open: weight },
   { id: 'copies', name: 'Copies', open: copies },
+  { id: 'crash', name: 'Crash', open: crash },
   { id: 'miss', name: 'Miss', open: miss, redis: true },
   { id: 'full', name: 'Memory', open: full, redis: true },
+  { id: 'join', name: 'Move', open: join },
+  { id: 'rules', name: 'Rules', open: rules },
   { id: 'load', name: 'Your nodes', open: load },
 ].filter(scene => !scene.redis || document.documentElement.dataset.redis === 'true');
 

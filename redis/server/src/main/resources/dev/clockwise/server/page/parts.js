@@ -5,6 +5,9 @@ const COLOURS = 10;
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const hex = (number, digits) => number.toString(16).padStart(digits, '0');
 
+/** The head of a column whose figures change. */
+export const CHANGE = 'before → after';
+
 export const sum = numbers => numbers.reduce((all, each) => all + each, 0);
 export const most = numbers => numbers.reduce((all, each) => Math.max(all, each), 0);
 export const count = number => String(number).replace(/\B(?=(\d{3})+$)/g, ',');
@@ -61,8 +64,9 @@ export const shareText = (now, was) =>
 /**
  * A bar for each node. A row is { node, now, was, line, hollow, text, pressed }; a bar of `full` fills the width.
  * With `choose` those with `pressed` are buttons, and `verb` says what they do. With `named` they show full names and scroll.
+ * `heads` are the heads of the two columns: the bars and the figures.
  */
-export function rows(list, { full, choose, verb, named, label = 'Nodes' }) {
+export function rows(list, { full, choose, verb, named, label = 'Nodes', heads }) {
   const width = value => `width:${(100 * Math.min(1, value / full) || 0).toFixed(2)}%`;
   const cells = ({ node, now, was = 0, line, hollow, text }) => html`
     ${badge(node, hollow ? 'hollow' : '')}
@@ -77,7 +81,8 @@ export function rows(list, { full, choose, verb, named, label = 'Nodes' }) {
     ? html`<li><button class="row" aria-pressed=${each.pressed} @click=${() => choose(each.node.id)}>
         <span class="spoken">${verb}</span>${cells(each)}</button></li>`
     : html`<li class="row">${cells(each)}</li>`;
-  return html`<ul class="rows ${named ? 'named' : ''} ${list.length > 6 ? 'many' : ''}" aria-label=${label}
+  return html`${heads ? html`<p class="heads label"><span>${heads[0]}</span> <span>${heads[1]}</span></p>` : nothing}
+    <ul class="rows ${named ? 'named' : ''} ${list.length > 6 ? 'many' : ''}" aria-label=${label}
     tabindex=${named ? 0 : nothing}>${list.map(row)}</ul>`;
 }
 

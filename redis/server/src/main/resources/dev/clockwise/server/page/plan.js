@@ -1,11 +1,11 @@
 // What plan --html writes: one scene on the lesson's stage, and the tables below it. Its facts are inside the file.
 import { html, nothing, render, svg } from './lit-html.js';
 import { during, eased, mix, travel } from './motion.js';
-import { core, count, inOrder, looks, most, percent, plural, rows, shareText } from './parts.js';
+import { CHANGE, core, count, inOrder, looks, most, percent, plural, rows, shareText } from './parts.js';
 import { BAND, OUTSIDE, Sweep, ahead, band, hand, moves, pins } from './ring.js';
 import { show, stop } from './stage.js';
 
-const AFTER = [OUTSIDE, 290], TALL = 30, LEGEND = 16;
+const AFTER = [OUTSIDE, 290], TALL = 30, LEGEND = 16, WIDE = .035;
 const OTHERS = { '-1': { name: 'no node', colour: 'nobody' }, '-2': { name: 'several nodes', colour: 'several' } };
 
 const { frame, changes, warning, tables } = JSON.parse(document.getElementById('plan').textContent);
@@ -27,12 +27,17 @@ const list = frame.nodes.map(({ id, before, after }) => {
 
 const panel = html`
   ${warning ? html`<p class="warning">${warning}</p>` : nothing}
-  ${rows(list, { full: most(list.flatMap(row => [row.was, row.now, row.line ?? 0])), named: true })}
-  <p class="hint">Shares before and after. Line: a fair share. All figures are below.</p>`;
+  ${rows(list, { full: most(list.flatMap(row => [row.was, row.now, row.line ?? 0])), named: true, heads: ['Node and share', CHANGE] })}
+  <p class="hint">Line: a fair share. All figures are below.</p>`;
 
 // Each node gets its mark once, at an arc that is wide enough.
-const marks = [...new Map(new Sweep(0).pieces(arcs).filter(({ node, from, to }) => node.mark && to - from > .035)
+const marks = [...new Map(new Sweep(0).pieces(arcs).filter(({ node, from, to }) => node.mark && to - from > WIDE)
   .map(({ node, from, to }) => [node, { node, turn: mix(from, to, .5) }])).values()];
+
+// A node that had no keys is only in the outer band. Its mark stands there, at its widest arc, if others have marks too.
+const widest = node => new Sweep(1).pieces(arcs).filter(piece => piece.node === node).sort((a, b) => b.to - b.from - (a.to - a.from))[0];
+const newMarks = list.filter(row => !row.was).slice(0, LEGEND).map(row => widest(row.node))
+  .filter(piece => piece && (marks.length || piece.to - piece.from > WIDE)).map(({ node, from, to }) => ({ node, turn: mix(from, to, .5) }));
 
 function drawing(t) {
   const start = arcs[0].from, changed = arcs.findLast(moves);
@@ -43,6 +48,8 @@ function drawing(t) {
     band(arcs, sweep, { pale, radii: AFTER, lifted: [AFTER[0], AFTER[1] + TALL * travel(t, .08, .25)] }),
     hand(start + sweep.painted, changed ? during(t, .26, .3) - during(t, .92, 1) : 0),
     pins(marks, { stems: false }),
+    svg`<g class="outer">${pins(newMarks.map(mark => ({ ...mark, size: 1.25, shown: sweep.passed(mark.turn) })),
+      { stems: false, orbit: (AFTER[0] + AFTER[1] + TALL) / 2 })}</g>`,
   ];
 }
 
@@ -81,6 +88,9 @@ const picture = () => html`
     </g>
   </svg>`;
 
+/** A browser gives a mixed colour as color(srgb …), which few other programs read. */
+const inRgb = value => value.replace(/color\(srgb (.*)\)/, (_, parts) => `rgb(${parts.split(' ').map(part => Math.round(255 * part))})`);
+
 /** Saves the picture. Its style goes into attributes, so that any program can show it. */
 function save() {
   const STYLES = ['fill', 'fill-opacity', 'stroke', 'stroke-width', 'font-family', 'font-size', 'font-weight', 'text-anchor', 'dominant-baseline'];
@@ -88,7 +98,7 @@ function save() {
   render(picture(), holder);
   for (const element of holder.querySelectorAll('rect, path, circle, text')) {
     const style = getComputedStyle(element);
-    for (const name of STYLES) element.setAttribute(name, style.getPropertyValue(name));
+    for (const name of STYLES) element.setAttribute(name, inRgb(style.getPropertyValue(name)));
   }
   const text = new XMLSerializer().serializeToString(holder.firstElementChild).replace(/<!--.*?-->/g, '');
   holder.remove();

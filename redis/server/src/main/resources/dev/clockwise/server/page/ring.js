@@ -143,6 +143,9 @@ export class Swarm {
   }
 }
 
+/** Makes the dots of these keys hollow: their node does not have them. */
+export const holes = keys => svg`<path class="holes" d=${keys.map(key => key.dot).join('')} />`;
+
 export const circled = key => key ? svg`<circle class="circled" r="7" transform="translate(${at(key.turn, key.radius)})" />` : nothing;
 
 /** Where each mark stands: it steps aside if another one is too close. */

@@ -1,22 +1,24 @@
-// The six scenes on the lesson's ring. Each asks the server for its facts and returns a scene, as stage.js describes it.
+// The first six scenes on the lesson's ring. Each asks the server for its facts and returns a scene, as stage.js describes it.
 import { html, nothing } from './lit-html.js';
 import { calm, during, eased, mix, travel } from './motion.js';
-import { badge, core, count, looks, percent, plural, quoted, rows, shareText, slider } from './parts.js';
+import { CHANGE, badge, core, count, looks, percent, plural, quoted, rows, shareText, slider } from './parts.js';
 import { BAND, Swarm, Sweep, ahead, band, circled, hand, moves, pins, sectors, track, trail, zoom } from './ring.js';
 import { oneAtATime } from './server.js';
 import { play, stop } from './stage.js';
 
-const ALL = [...'ABCDE'];
+export const ALL = [...'ABCDE'];
 export const NODES = looks(ALL), STILL = new Sweep(0);
 const named = id => badge(NODES.get(id));
-const without = id => ALL.filter(each => each !== id);
-const command = (verb, nodes, points, more = '') =>
+export const without = id => ALL.filter(each => each !== id);
+export const command = (verb, nodes, points, more = '') =>
   `clockwise ${verb} --nodes ${nodes} --placement lesson --points ${points} ${more}`.trim();
 
-let swarm, firstWalk;
+/** The drawn keys. They are there once a frame has come. */
+export let swarm;
+let firstWalk;
 
 /** A change of the lesson's ring, with the look of a node wherever the server names one. */
-async function frameOf(ask, query) {
+export async function frameOf(ask, query) {
   const [frame, keys] = await Promise.all([ask('frame', query), swarm ?? ask('keys')]);
   swarm ??= new Swarm(keys.turns);
   const nodes = frame.nodes.map(each => ({ ...each, node: NODES.get(each.id) }));
@@ -161,8 +163,8 @@ export async function loss(ask) {
         title: html`${badge(lost)} stops. <br>${badge(heir)} takes everything.`,
         text: html`All keys of ${badge(lost)} now belong to the next node. Could one of your servers take so much more?`,
         panel: html`
-          ${rows(shareRows(frame, done, { begun, chosen: lost.id }), { full: .56, choose, verb: 'Stop' })}
-          <p class="hint">Exact shares of the ring. Press another node to stop it.</p>`,
+          ${rows(shareRows(frame, done, { begun, chosen: lost.id }), { full: .56, choose, verb: 'Stop', heads: ['Share of the ring, exact', CHANGE] })}
+          <p class="hint">Press another node to stop it.</p>`,
         disc: {
           drawing: [band(frame.arcs, sweep, { pale, lift }), keys(frame.keys, sweep, { pale: () => pale, lift }), pins(nodes, { choose })],
           core: core(html`${badge(heir)} now has`, `${mix(1, last, done).toFixed(last >= 10 ? 0 : last < 1.05 ? 2 : 1)}×`, 'as many keys'),
@@ -231,8 +233,9 @@ export async function points(ask) {
         text: 'Put each node on the ring at many points (virtual nodes), not one. Then it has many neighbours. When it stops, they all help.',
         panel: html`
           ${slider('Points for each node', [1, 3, 10, 30, 100, 300, 1000], (wanted ?? shown).points, points => want({ points }))}
-          ${rows(shareRows(frame, done, { begun: !!stopped, chosen: stopped, lines: true }), { full: .56, choose, verb: 'Stop' })}
-          <p class="hint">Counted over ${count(counted)} keys. The line is an even share.</p>`,
+          ${rows(shareRows(frame, done, { begun: !!stopped, chosen: stopped, lines: true }), {
+            full: .56, choose, verb: 'Stop', heads: [`Share of ${count(counted)} keys, counted`, stopped ? CHANGE : 'now'] })}
+          <p class="hint">The line is an even share.</p>`,
         disc: {
           drawing: scattered(frame, done, stopped ? eased(part, 0, .2) : 0),
           core: stopped
@@ -262,8 +265,8 @@ export async function weight(ask) {
         title: html`Twice the machine, <br>twice the points.`,
         text: html`${named(chosen)} gets ${2 * POINTS} points, the others keep ${POINTS}. It takes a little from everyone. No other key moves.`,
         panel: html`
-          ${rows(list, { full: .4, choose, verb: 'Double' })}
-          <p class="hint">Exact shares; the line is a fair one. Press a node to double it.</p>`,
+          ${rows(list, { full: .4, choose, verb: 'Double', heads: ['Share of the ring, exact', CHANGE] })}
+          <p class="hint">The line is a fair share. Press a node to double it.</p>`,
         disc: {
           drawing: scattered(frame, done, eased(t, .12, .26)),
           core: core(html`${named(chosen)} now has`, shareText(list.find(row => row.pressed).now), 'of all keys'),

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AdminPageTest {
 
     private static final List<String> FACTS =
-            List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/walk?key=k", "/page/load");
+            List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/walk?key=k", "/page/load");
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -132,6 +132,7 @@ class AdminPageTest {
             frame?points=1001     | points must be a whole number from 1 to 1000 (was "1001")
             frame?pointsAfter=0   | pointsAfter must be
             frame?nodesAfter=A,A  | nodesAfter must be some of A,B,C,D,E
+            owners?placement=x    | placement must be lesson, rendezvous or jump
             count?nodes=          | nodes must be some of
             count?nodes=A=9999    | nodes must be some of
             walk?key=k&copies=6   | copies must be a whole number from 1 to 5
@@ -146,7 +147,7 @@ class AdminPageTest {
     @Test
     void everyFieldIsDescribed() throws Exception {
         String document = Files.readString(Path.of("README.md"));
-        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/load")) {
+        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/load")) {
             assertThat(document).contains(path);
             assertThat(fleet.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));
         }

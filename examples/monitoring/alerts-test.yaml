@@ -1,0 +1,139 @@
+# For promtool test rules. In each test all is well for ten minutes. Then the condition begins, and its alert must fire.
+rule_files: [alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="clockwise",instance="r1"}', values: 1x9 0x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseRouterDown, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseRouterDown
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: clockwise, instance: r1 }
+            exp_annotations:
+              summary: "Router r1 does not answer."
+              description: "Check its process, its admin port and the token."
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="clockwise",instance="r1"}', values: 1x9 stale }
+    alert_rule_test:
+      - { alertname: ClockwiseNoRouter, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseNoRouter
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: clockwise }
+            exp_annotations:
+              summary: "Prometheus knows no router."
+              description: "Check that routers run, and that their job is called clockwise."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_node_up{cluster="cache",node="a",instance="r1"}', values: 1x9 0x9 }
+      - { series: 'clockwise_node_up{cluster="cache",node="a",instance="r2"}', values: 1x9 1x9 }
+      - { series: 'clockwise_node_share_ratio{cluster="cache",node="a",instance="r1"}', values: 0.25x9 0.25x9 }
+      - { series: 'clockwise_node_share_ratio{cluster="cache",node="a",instance="r2"}', values: 0.25x9 0.25x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseNodeDown, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseNodeDown
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache, node: a }
+            exp_annotations:
+              summary: "Node a of cache is down. It owns 25% of the keys."
+              description: "At least one router cannot reach it. /ready there gives the cause. Start the node, or replace it."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_node_sync_state{cluster="cache",node="a",state="in-sync"}', values: 1x9 stale }
+      - { series: 'clockwise_node_sync_state{cluster="cache",node="a",state="out-of-sync"}', values: _x10 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseReplicaOutOfSync, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseReplicaOutOfSync
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: cache, node: a }
+            exp_annotations:
+              summary: "Node a of cache is not in sync."
+              description: "Its keys have one copy fewer. Routers refill it when it answers. /topology shows the progress."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_replication_unavailable_ratio{cluster="cache"}', values: 0x9 0.1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseKeysWithoutCopy, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseKeysWithoutCopy
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "10% of the keys of cache have no reachable in-sync copy."
+              description: "Commands for these keys fail. Start the nodes that are down."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_replication_blocked{cluster="cache"}', values: 0x9 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseReplicationBlocked, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseReplicationBlocked
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "A failover or the return of a node in cache cannot go on."
+              description: "replication.problem in /topology says why."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_move_running{cluster="cache"}', values: 0x9 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseMoveRunning, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseMoveRunning
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: info, cluster: cache }
+            exp_annotations:
+              summary: "A move is under way in cache."
+              description: "If its command has ended, run it again or run clockwise move --cancel."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_move_holding{cluster="cache"}', values: 0x9 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseMoveStuckInHold, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseMoveStuckInHold
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "A move in cache has held commands for a minute."
+              description: "Check that routers can write to the store, or run clockwise move --cancel."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_topology_store_away{cluster="cache"}', values: 0x9 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseStoreUnreachable, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseStoreUnreachable
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: cache }
+            exp_annotations:
+              summary: "A router cannot read the topology of cache."
+              description: "It serves the last topology that it read. storeAway in /topology says why."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_topology_refused{cluster="cache"}', values: 0x9 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseTopologyRefused, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseTopologyRefused
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: cache }
+            exp_annotations:
+              summary: "A router refuses the topology document of cache."
+              description: "It serves an earlier topology. refused in /topology says why."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_hot_keys{cluster="cache"}', values: 0x9 2x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseHotKey, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseHotKey
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: cache }
+            exp_annotations:
+              summary: "cache has a hot key."
+              description: "clockwise hot names the key and a remedy."

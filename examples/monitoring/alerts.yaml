@@ -1,0 +1,84 @@
+# Prometheus alert rules for Clockwise routers. They assume that the scrape job is called clockwise.
+# After a change: promtool test rules alerts-test.yaml
+groups:
+  - name: clockwise
+    rules:
+      - alert: ClockwiseRouterDown
+        expr: up{job="clockwise"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Router {{ $labels.instance }} does not answer."
+          description: "Check its process, its admin port and the token."
+      - alert: ClockwiseNoRouter
+        expr: absent(up{job="clockwise"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus knows no router."
+          description: "Check that routers run, and that their job is called clockwise."
+      - alert: ClockwiseNodeDown
+        expr: >-
+          max by (cluster, node) (clockwise_node_share_ratio)
+          and on (cluster, node) min by (cluster, node) (clockwise_node_up) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} of {{ $labels.cluster }} is down. It owns {{ $value | humanizePercentage }} of the keys."
+          description: "At least one router cannot reach it. /ready there gives the cause. Start the node, or replace it."
+      - alert: ClockwiseReplicaOutOfSync
+        expr: max by (cluster, node) (clockwise_node_sync_state{state!="in-sync"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} of {{ $labels.cluster }} is not in sync."
+          description: "Its keys have one copy fewer. Routers refill it when it answers. /topology shows the progress."
+      - alert: ClockwiseKeysWithoutCopy
+        expr: max by (cluster) (clockwise_replication_unavailable_ratio) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the keys of {{ $labels.cluster }} have no reachable in-sync copy."
+          description: "Commands for these keys fail. Start the nodes that are down."
+      - alert: ClockwiseReplicationBlocked
+        expr: max by (cluster) (clockwise_replication_blocked) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A failover or the return of a node in {{ $labels.cluster }} cannot go on."
+          description: "replication.problem in /topology says why."
+      - alert: ClockwiseMoveRunning
+        expr: max by (cluster) (clockwise_move_running) == 1
+        for: 1m
+        labels: { severity: info }
+        annotations:
+          summary: "A move is under way in {{ $labels.cluster }}."
+          description: "If its command has ended, run it again or run clockwise move --cancel."
+      - alert: ClockwiseMoveStuckInHold
+        expr: max by (cluster) (clockwise_move_holding) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A move in {{ $labels.cluster }} has held commands for a minute."
+          description: "Check that routers can write to the store, or run clockwise move --cancel."
+      - alert: ClockwiseStoreUnreachable
+        expr: max by (cluster) (clockwise_topology_store_away) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A router cannot read the topology of {{ $labels.cluster }}."
+          description: "It serves the last topology that it read. storeAway in /topology says why."
+      - alert: ClockwiseTopologyRefused
+        expr: max by (cluster) (clockwise_topology_refused) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A router refuses the topology document of {{ $labels.cluster }}."
+          description: "It serves an earlier topology. refused in /topology says why."
+      - alert: ClockwiseHotKey
+        expr: max by (cluster) (clockwise_hot_keys) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }} has a hot key."
+          description: "clockwise hot names the key and a remedy."

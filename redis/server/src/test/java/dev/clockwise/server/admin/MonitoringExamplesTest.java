@@ -1,0 +1,117 @@
+package dev.clockwise.server.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.server.TestServer;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.Topology;
+import dev.clockwise.testkit.Peer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The dashboard and the alert rules in {@code examples/monitoring}, against a real router and Prometheus' own tool. */
+class MonitoringExamplesTest {
+
+    private static final Path EXAMPLES = Path.of("..", "..", "examples", "monitoring");
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static String read(String name) throws IOException {
+        return Files.readString(EXAMPLES.resolve(name));
+    }
+
+    private static List<String> all(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).results().map(each -> each.group(1)).distinct().toList();
+    }
+
+    @Test
+    void everyMetricHasASampleOnARealRouter() throws Exception {
+        List<String> used = all("(clockwise_\\w+)", read("alerts.yaml") + read("dashboard.json"));
+        assertThat(used).contains("clockwise_node_up", "clockwise_reply_seconds_bucket");
+        try (RedisServer a = RedisServer.start();
+                RedisServer b = RedisServer.start();
+                TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", a), node("b", b)))) {
+            fleet.serve(EmptyServers.replicated(fleet.revision().then(fleet.topology().withReplicas(2))));
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                try (TestClient client = fleet.talk()) {
+                    assertThat(client.ask("SET key value")).isEqualTo("+OK\r\n");
+                }
+                assertThat(all("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body())).containsAll(used);
+            });
+        }
+    }
+
+    @Test
+    void aMoveIsRunningUntilItEnds() throws Exception {
+        try (RedisServer a = RedisServer.start();
+                RedisServer b = RedisServer.start();
+                TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", a)))) {
+            awaitRunning(fleet, 0);
+            fleet.serve(fleet.revision().thenCopying(Topology.of(fleet.topology().rule(), List.of(node("a", a), node("b", b)))));
+            awaitRunning(fleet, 1);
+            fleet.serve(fleet.revision().then(fleet.topology()));
+            awaitRunning(fleet, 0);
+        }
+    }
+
+    private static void awaitRunning(TestServer fleet, int value) {
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(fleet.get("/metrics").body())
+                .contains("\nclockwise_move_running{cluster=\"redis\"} " + value));
+    }
+
+    private static Node node(String id, RedisServer server) {
+        return Node.of(id).withAddress("redis://127.0.0.1:" + server.port());
+    }
+
+    @Test
+    void prometheusAcceptsTheRulesAndEachOneFires() throws Exception {
+        List<String> alerts = all("- alert: (\\w+)", read("alerts.yaml"));
+        assertThat(all("- alertname: (\\w+)\\s+eval_time: \\w+\\s+exp_alerts:\\s+- ", read("alerts-test.yaml")))
+                .as("alerts that must fire in a test")
+                .isEqualTo(alerts);
+        assertThat(promtool("check", "rules", "alerts.yaml")).contains(alerts.size() + " rules found");
+        assertThat(promtool("test", "rules", "alerts-test.yaml")).contains("SUCCESS");
+    }
+
+    /** Each query of the dashboard becomes a recording rule, because that is what promtool can parse. */
+    @Test
+    void prometheusAcceptsTheQueriesOfTheDashboard() throws Exception {
+        List<JsonNode> queries = JsonMapper.shared().readTree(read("dashboard.json")).findValues("expr");
+        List<Map<String, String>> rules = queries.stream()
+                .map(query -> Map.of("record", "query" + queries.indexOf(query), "expr", query.asString().replace("$__rate_interval", "5m")))
+                .toList();
+        Path file = Files.writeString(
+                folder.resolve("queries.json"),
+                JsonMapper.shared().writeValueAsString(Map.of("groups", List.of(Map.of("name", "dashboard", "rules", rules)))));
+        assertThat(queries).isNotEmpty();
+        assertThat(promtool("check", "rules", file.toString())).contains(queries.size() + " rules found");
+    }
+
+    private static String promtool(String... arguments) throws Exception {
+        Stream<String> program = Stream.of(Peer.named("promtool").require().toString());
+        Process process = new ProcessBuilder(Stream.concat(program, Stream.of(arguments)).toList())
+                .directory(EXAMPLES.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String out = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(out).isZero();
+        return out;
+    }
+}
