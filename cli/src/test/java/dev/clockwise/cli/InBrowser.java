@@ -27,7 +27,9 @@ abstract class InBrowser {
     static final List<String> HOSTILE_SHOWN =
             List.of(HOSTILE.get(0), HOSTILE.get(1), "'\"&amp;\\u202e\\x1b[2J", HOSTILE.get(3));
 
-    @TempDir
+    private static final String LESSON_PARTS = ".say p, .panel > *, .disc, figcaption, .commands";
+
+@TempDir
     Path folder = Path.of("");
 
     Chromium browser;
@@ -97,6 +99,11 @@ abstract class InBrowser {
 
     /** Axe finds nothing, the page is no wider than the window, and the words stay clear of what follows them. */
     void assertReadable() throws IOException {
+        assertReadable(LESSON_PARTS);
+    }
+
+    /** The same, where no two of these parts may overlap. */
+    void assertReadable(String parts) throws IOException {
         try (InputStream axe = Objects.requireNonNull(InBrowser.class.getResourceAsStream("/axe.min.js"))) {
             browser.eval(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + ";0");
         }
@@ -106,21 +113,25 @@ abstract class InBrowser {
                                 "axe.run({ preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
                 .as(where)
                 .isEmpty();
-        assertNothingOverlaps();
+        assertNothingOverlaps(parts);
     }
 
     void assertNothingOverlaps() {
+        assertNothingOverlaps(LESSON_PARTS);
+    }
+
+    private void assertNothingOverlaps(String parts) {
         String where = browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(browser.eval("document.documentElement.scrollWidth <= innerWidth")
                         .asBoolean())
                 .as(where)
                 .isTrue();
         assertThat(browser.eval("""
-                [...document.querySelectorAll('.say p, .panel > *, .disc, figcaption, .commands')].flatMap((a, i, all) =>
+                [...document.querySelectorAll('PARTS')].flatMap((a, i, all) =>
                   all.slice(i + 1).filter(b => {
                     const p = a.getBoundingClientRect(), q = b.getBoundingClientRect();
                     return p.left < q.right - 1 && q.left < p.right - 1 && p.top < q.bottom - 1 && q.top < p.bottom - 1;
                   }).map(b => `${a.tagName}.${a.className} overlaps ${b.tagName}.${b.className}`))
-                """)).as(where).isEmpty();
+                """.replace("PARTS", parts))).as(where).isEmpty();
     }
 }

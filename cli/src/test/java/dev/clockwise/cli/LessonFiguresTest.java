@@ -68,8 +68,9 @@ class LessonFiguresTest extends InBrowser {
         join();
         next("rules");
         rules();
-        next("load");
-        load();
+        tabTo(".time .act");
+        browser.press("Enter");
+        await(".fleet");
     }
 
     private void playAt(int rate) {
@@ -230,39 +231,6 @@ class LessonFiguresTest extends InBrowser {
                                 + step.get("verdict").asString().replace("same-node", "met before"))
                         .toList());
         assertThat(text(".core")).isEqualTo(way.get("owners").size() + " nodes keep it");
-    }
-
-    private void load() throws Exception {
-        assertThat(text("main .hint")).contains("No load yet");
-        List<String> keys = IntStream.range(0, 200)
-                .mapToObj(i -> "user:" + Math.min(i, 100))
-                .toList();
-        page.read(keys);
-        await("main .hint", " 200 commands");
-        Path file = Files.write(folder.resolve("keys"), keys);
-        JsonNode balance = CommandRun.of(
-                        "balance", "-t", page.topology().toString(), "--keys", file.toString(), "--json")
-                .json();
-        String metrics = shell(text(".commands code"));
-        List<String> expected = new ArrayList<>();
-        for (JsonNode node : balance.get("nodes")) {
-            double times = node.get("keys").asDouble()
-                    / keys.size()
-                    / node.get("share").asDouble();
-            expected.add(exact(node).toPercent(1) + String.format(Locale.ROOT, " · %.1f×", times));
-            assertThat(metrics)
-                    .contains(
-                            node.get("id") + "} " + node.get("share"),
-                            node.get("id") + ",outcome=\"answered\"} " + node.get("keys"));
-        }
-        assertThat(texts(".name")).isEqualTo(ServedPage.NODES);
-        assertThat(texts(".figure")).isEqualTo(expected);
-        String hot = CommandRun.of("owner", "-t", page.topology().toString(), "--json", "user:100")
-                .json()
-                .get("owner")
-                .asString();
-        assertThat(expected.get(ServedPage.NODES.indexOf(hot))).endsWith(" " + text(".core b"));
-        assertThat("node-" + text(".core .badge")).isEqualTo(hot);
     }
 
     /** On a ring, a key's replica is the node that would own it without its primary. */

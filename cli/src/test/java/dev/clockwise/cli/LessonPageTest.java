@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LessonPageTest extends InBrowser {
 
     private static final List<String> SCENES =
-            List.of("arrival", "key", "loss", "points", "weight", "copies", "crash", "miss", "full", "join", "rules", "load");
+            List.of("arrival", "key", "loss", "points", "weight", "copies", "crash", "miss", "full", "join", "rules");
     private static final String TOKEN = "0123456789abcdef";
 
     @AutoClose
@@ -62,7 +62,7 @@ class LessonPageTest extends InBrowser {
                 assertNothingOverlaps();
             }
         }
-        assertThat(texts(".time a")).hasSameSizeAs(SCENES);
+        assertThat(texts(".time a")).hasSize(SCENES.size() + 1).endsWith("Your nodes");
         assertThat(browser.eval("document.querySelector('.time .act').getBoundingClientRect().right")
                         .asDouble())
                 .as("the scenes leave room for the last button")
@@ -127,7 +127,7 @@ class LessonPageTest extends InBrowser {
         page.restartAdmin(() -> {}, null);
         browser.open(page.url() + "?t=1#miss");
         await("[data-scene=arrival]");
-        assertThat(texts(".time a")).hasSize(SCENES.size() - 2).doesNotContain("Miss", "Memory");
+        assertThat(texts(".time a")).hasSize(SCENES.size() - 1).doesNotContain("Miss", "Memory");
     }
 
     @Test
@@ -137,60 +137,7 @@ class LessonPageTest extends InBrowser {
         browser.press(" ");
         await("[data-done=true]");
         browser.press("ArrowLeft");
-        await("[data-scene=load]");
-    }
-
-    @Test
-    void hostileIdsStayText() throws IOException {
-        browser.resize(390, 844);
-        open("load", 1);
-        List<String> ids = new ArrayList<>(HOSTILE);
-        ids.add("w".repeat(4096));
-        page.serve(ids);
-        await("main .hint", "epoch 2");
-        assertThat(texts(".name")).containsAll(HOSTILE_SHOWN).contains(ids.get(4));
-        assertThat(texts("body img, body script")).isEmpty();
-        assertReadable();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = 50)
-    void manyNodesAreDrawnWithTheirFullNames(int nodes) throws IOException {
-        List<String> ids = IntStream.rangeClosed(1, nodes)
-                .mapToObj(i -> "sessions-" + i + ".eu-west.internal:6379")
-                .toList();
-        page.serve(ids);
-        open("load", 1);
-        await("main .hint", "epoch 2");
-        assertThat(texts(".name")).containsExactlyInAnyOrderElementsOf(ids);
-        assertThat(shapes(".arcs path")).isEqualTo(nodes);
-        assertThat(texts(".row")).allMatch(row -> row.matches("(\\d+) sessions-\\1\\..*"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = 1000)
-    @Tag("exhaustive")
-    void soAreAThousand(int nodes) throws IOException {
-        manyNodesAreDrawnWithTheirFullNames(nodes);
-    }
-
-    @Test
-    void nodesKeepTheirColoursWhenAnotherJoins() throws IOException {
-        open("load", 1);
-        page.serve(List.of("node-1", "node-2", "node-3", "node-4", "node-0"));
-        await("main .hint", "epoch 2");
-        assertThat(text(".row .badge.c0")).isEqualTo("1");
-    }
-
-    @Test
-    void commandsOfAnEarlierTopologyAreNoLoad() throws IOException {
-        open("load", 1);
-        page.read(List.of("a", "b", "c"));
-        await("main .hint", "3 commands");
-        page.serve(ServedPage.NODES.subList(0, 3));
-        await("main .hint", "epoch 2");
-        open("load", 1);
-        assertThat(text("main .hint")).contains("No load yet");
+        await(".fleet");
     }
 
     @Test
@@ -226,17 +173,9 @@ class LessonPageTest extends InBrowser {
     }
 
     @Test
-    void anotherClusterIsChosenAndItsLostNodeIsTold() {
-        open("load", 1);
-        tabTo("select");
-        browser.press("End");
-        await(".row", "lost 100.0 % · down");
-    }
-
-    @Test
     void aTokenIsAskedForAndKeptForTheTab() throws IOException {
         page.restartAdmin(() -> {}, TOKEN);
-        browser.open(page.url());
+        browser.open(page.url() + "lesson");
         await("dialog[open]");
         assertReadable();
         assertThat(browser.complaints()).isEmpty();
@@ -248,18 +187,11 @@ class LessonPageTest extends InBrowser {
         await("[data-scene=arrival]");
         assertThat(browser.complaints()).allMatch(line -> line.toString().contains("401"));
         browser.forget();
-        open("load", 1);
+        browser.open(page.url());
+        await(".fleet");
         assertThat(browser.eval("document.body.innerHTML + location + document.cookie + JSON.stringify(localStorage)")
                         .asString())
                 .doesNotContain(TOKEN);
     }
 
-    @Test
-    void aRouterThatIsAwayIsToldUntilItIsBack() throws IOException {
-        open("load", 1);
-        page.restartAdmin(() -> await(".notice", "does not answer"), null);
-        await(".notice:empty");
-        assertThat(browser.events("Runtime.exceptionThrown")).isEmpty();
-        browser.forget();
-    }
 }

@@ -53,13 +53,11 @@ final class ServedPage implements AutoCloseable {
                 server.clusters().stream().map(Server.RunningCluster::listener).toList(), "1");
     }
 
-    /** Replaces the nodes of the cluster "cache". Only the first four have a server. */
+    /** Replaces the nodes of the cluster "cache". They share four servers. */
     void serve(List<String> ids) throws IOException {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < ids.size(); i++) {
-            String address = i < running.size()
-                    ? "127.0.0.1:" + running.get(i).port()
-                    : "127.1." + i / 200 + "." + (1 + i % 200) + ":1";
+            String address = "127.0.0.1:" + running.get(i % running.size()).port();
             nodes.add(Node.of(ids.get(i)).withAddress(address));
         }
         String document =
@@ -87,6 +85,14 @@ final class ServedPage implements AutoCloseable {
         admin.close();
         meanwhile.run();
         admin = Admin.start(options, served());
+    }
+
+    LocalRedis server(int number) {
+        return running.get(number);
+    }
+
+    int port() {
+        return server.clusters().get(0).listener().address().getPort();
     }
 
     Path topology() {

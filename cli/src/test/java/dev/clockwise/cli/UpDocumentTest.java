@@ -181,7 +181,7 @@ class UpDocumentTest {
         try (RedisServer redis = RedisServer.start()) {
             topology(redis.port());
             BufferedReader out = start(TWO.formatted(0, 0)).inputReader(StandardCharsets.UTF_8);
-            assertThat(out.readLine()).startsWith("see why keys barely move: http://127.0.0.1:");
+            assertThat(out.readLine()).startsWith("see your fleet: http://127.0.0.1:");
             assertThat(out.readLine()).startsWith("serving cluster sessions on 127.0.0.1:");
             assertThat(out.readLine()).startsWith("serving cluster cache on 127.0.0.1:");
             String line = out.readLine();

@@ -2,6 +2,8 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeTrustOption;
@@ -83,6 +85,9 @@ public final class MoveCommand implements Callable<Integer> {
     /** Whether keys have replicas before the move or after it. */
     private boolean replicated;
 
+/** The topologies at whose nodes the progress is shown. */
+private List<Topology> reported = List.of();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -163,6 +168,7 @@ public final class MoveCommand implements Callable<Integer> {
             TopologyOptions.requireActive(wanted.topology());
             Addresses.requireFitFor(origin, wanted.topology());
             Topology after = embedded.fill(origin, wanted.topology());
+reported = List.of(present.topology(), after);
             boolean begins = goal.setsReplicas() && present.storedReplicas() == 1 && after.replicas() > 1;
             replicated = begins || present.storedReplicas() > 1;
             if (GoalOptions.same(present.topology(), after) && !begins) {
@@ -303,7 +309,8 @@ public final class MoveCommand implements Callable<Integer> {
     @SuppressWarnings("try") // the signal is only to be caught meanwhile
     private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
         MoveProgress progress = replicated ? MoveProgress.ofRefill(terminal) : new MoveProgress(terminal, named);
-        try (Mover mover = Mover.open(source, options.withProgress(progress));
+        try (MoveReporter reporter = new MoveReporter(reported, trust.addTo(NodeOptions.of("clockwise")));
+                Mover mover = Mover.open(source, options.withProgress(new ReportedProgress(progress, reporter)));
                 EndSignal signal = new EndSignal(mover::stop)) {
             Revision before = source.current();
             Outcome outcome;

@@ -43,7 +43,8 @@ public final class RedisListener implements AutoCloseable {
     private final boolean ownsThreads;
     private final OldValueWatch oldValues;
     private final RouterPresence presence;
-    private final RedisRouter router;
+    private final TopologySource source;
+private final RedisRouter router;
     private final HotKeys hotKeys;
     private final HotKeyOptions hotKeyOptions;
     private final String cluster;
@@ -54,13 +55,14 @@ public final class RedisListener implements AutoCloseable {
     private volatile boolean draining;
 
     private RedisListener(
-            Threads threads, boolean ownsThreads, RedisRouter router, HotKeys hotKeys, RedisListenerOptions options)
+            Threads threads, boolean ownsThreads, TopologySource source, RedisRouter router, HotKeys hotKeys, RedisListenerOptions options)
             throws IOException {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
         oldValues = OldValueWatch.of(router.fleet());
         presence = new RouterPresence(router.fleet(), options.standInLife());
-        this.router = router;
+        this.source = source;
+this.router = router;
         this.hotKeys = hotKeys;
         hotKeyOptions = options.hotKeys();
         cluster = options.cluster();
@@ -132,7 +134,7 @@ public final class RedisListener implements AutoCloseable {
                 hotKeys.follow(router);
             }
             FleetLog.warnOfSlips("cluster " + options.cluster(), source.current());
-            return new RedisListener(threads, owns, router, hotKeys, options);
+            return new RedisListener(threads, owns, source, router, hotKeys, options);
         } catch (IOException | RuntimeException e) {
             router.close();
             throw e;
@@ -152,6 +154,11 @@ public final class RedisListener implements AutoCloseable {
     /** So many clients may be there at a time. */
     public int mostClients() {
         return mostClients;
+    }
+
+    /** Where its topology comes from. */
+    public TopologySource source() {
+        return source;
     }
 
     /** The router behind it. */

@@ -26,7 +26,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.topology..",
                         "dev.clockwise.hash",
                         "dev.clockwise.local",
-                        "dev.clockwise.inspect",
+                        "dev.clockwise.inspect..", "dev.clockwise.planner",
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",

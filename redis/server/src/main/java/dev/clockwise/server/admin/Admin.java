@@ -52,7 +52,10 @@ public final class Admin implements AutoCloseable {
     /** So many runs may wait for the lesson's Redis. */
     private static final int RUNS = 8;
 
-    /** The only path that takes a POST. */
+    /** So many changes may wait to be planned. A plan can take long, so they have their own lane. */
+private static final int PLANS = 4;
+
+/** The only path that takes a POST. */
     private static final String RUN = "/page/run";
 
     /** Probes need no token, so they answer with a status and nothing else. */
@@ -72,6 +75,8 @@ public final class Admin implements AutoCloseable {
     private final ScheduledExecutorService looks =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-admin-files", true));
     private final RouterMetrics metrics;
+private final FleetPage fleet;
+private final boolean lessonFirst;
     private final String scheme;
 
     private Admin(AdminOptions options, Served served, boolean mayStartRedis) throws IOException {
@@ -79,10 +84,13 @@ public final class Admin implements AutoCloseable {
         scheme = tls == null ? "http" : "https";
         gate = new Gate(options.token());
         metrics = new RouterMetrics(served);
-        addOperators(served);
+        fleet = new FleetPage(served);
+lessonFirst = mayStartRedis;
+addOperators(served);
         addPage(served, options.token() != null, mayStartRedis);
         listener = new HttpListener(options, connections, this::serve);
-        if (tls != null) {
+        ScheduledFuture<?> unusedTicks = looks.scheduleAtFixedRate(fleet::tick, 1, 1, SECONDS);
+if (tls != null) {
             ScheduledFuture<?> unusedLooks = looks.scheduleWithFixedDelay(
                     tls::refresh, TlsFiles.SECONDS_BETWEEN_LOOKS, TlsFiles.SECONDS_BETWEEN_LOOKS, SECONDS);
         }
@@ -107,10 +115,11 @@ public final class Admin implements AutoCloseable {
     }
 
     private void addPage(Served served, boolean token, boolean mayStartRedis) {
-        files.put(
-                "/",
-                Answer.text(PageFiles.type("index.html"), PageFiles.index(token, mayStartRedis))
-                        .withGzip());
+        Answer lesson = Answer.text(PageFiles.type("index.html"), PageFiles.index(token, mayStartRedis)).withGzip();
+        Answer view = Answer.text(PageFiles.type("index.html"), PageFiles.fleet(token)).withGzip();
+        files.put("/", mayStartRedis ? lesson : view);
+        files.put("/lesson", lesson);
+        files.put("/fleet", view);
         for (String name : PageFiles.names()) {
             files.put(
                     "/page/" + name,
@@ -136,6 +145,9 @@ public final class Admin implements AutoCloseable {
                 new LoadPage(served));
         facts.forEach((path, page) ->
                 pages.put(path, lane.of(query -> page.answer(query).withGzip())));
+        pages.put("/page/fleet", lane.of(query -> fleet.answer(query).withGzip()));
+        Page whatIf = new WhatIfPage(served, mayStartRedis);
+        pages.put("/page/whatif", new Lane(1, Math.min(PLANS, connections / 8 + 1)).of(query -> whatIf.answer(query).withGzip()));
         if (mayStartRedis) {
             pages.put(
                     RUN,
@@ -156,7 +168,7 @@ public final class Admin implements AutoCloseable {
     /**
      * The same, with a choice about the lesson.
      *
-     * @param mayStartRedis whether the lesson has its two scenes with real commands; they start a {@link LessonRedis}
+     * @param mayStartRedis whether the lesson has its two scenes with real commands; they start a {@link LessonRedis}. Then the page opens with the lesson
      */
     public static Admin start(AdminOptions options, Served served, boolean mayStartRedis) throws IOException {
         return new Admin(options, served, mayStartRedis);
@@ -256,6 +268,11 @@ public final class Admin implements AutoCloseable {
                 + address().getPort();
     }
 
+    /** Whether the page opens with the lesson. Else it opens with the fleet. */
+    public boolean opensLesson() {
+        return lessonFirst;
+    }
+
     /** Where a browser on this machine finds the page. */
     public String pageUrl() {
         boolean everywhere = address().getAddress().isAnyLocalAddress();
@@ -267,6 +284,7 @@ public final class Admin implements AutoCloseable {
     public void close() {
         listener.close();
         var unusedLooks = looks.shutdownNow();
-        lessonRedis.close();
+        fleet.close();
+lessonRedis.close();
     }
 }

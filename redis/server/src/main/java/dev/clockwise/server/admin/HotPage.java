@@ -51,7 +51,7 @@ final class HotPage implements Page {
                         .array("keys", keys, key -> json.object(() -> write(json, key, shown, now))));
     }
 
-    private static void write(Json json, KeyFacts key, boolean shown, Instant now) {
+    static void write(Json json, KeyFacts key, boolean shown, Instant now) {
         KeyLoad load = key.load();
         if (shown) {
             byte[] start = load.key().start();

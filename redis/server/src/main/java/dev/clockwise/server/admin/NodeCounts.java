@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import java.util.Arrays;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.NodeMeter;
@@ -59,6 +60,24 @@ record NodeCounts(String node, List<NodeMeter> meters) {
         return calls;
     }
 
+    /** The calls that got an error or no reply. */
+    long failures() {
+        long calls = 0;
+        for (CommandKind kind : CommandKind.values()) {
+            for (Outcome outcome : EnumSet.complementOf(EnumSet.of(Outcome.ANSWERED))) {
+                calls += calls(kind, outcome);
+            }
+        }
+        return calls;
+    }
+
+    /** How many replies fell into each bucket of times. */
+    long[] replies() {
+        long[] counts = new long[NodeMeter.BUCKETS + 1];
+        Arrays.setAll(counts, bucket -> sum(meter -> meter.replies(bucket)));
+        return counts;
+    }
+
     long sentBytes() {
         return sum(NodeMeter::sentBytes);
     }
@@ -68,12 +87,7 @@ record NodeCounts(String node, List<NodeMeter> meters) {
     }
 
     void times(Family.Histograms histograms) {
-        long[] counts = new long[NodeMeter.BUCKETS + 1];
-        for (int i = 0; i < counts.length; i++) {
-            int bucket = i;
-            counts[i] = sum(meter -> meter.replies(bucket));
-        }
-        histograms.put(BOUNDS.clone(), counts, sum(NodeMeter::nanos) / 1e9, "node", node);
+        histograms.put(BOUNDS.clone(), replies(), sum(NodeMeter::nanos) / 1e9, "node", node);
     }
 
     private long sum(ToLongFunction<NodeMeter> number) {

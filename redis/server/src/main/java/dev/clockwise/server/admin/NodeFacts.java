@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * How a node stands for all event loops together.
  *
  * @param status how it serves, as the whole router sees it
+ * @param isUp whether a command for one of its keys can be sent now, from one of the loops at least
  * @param connections those that clients share
  * @param replica how current its data is; null unless it is an active node of a replicated topology
  */
 record NodeFacts(
-        NodeStatus status,
-        List<ConnectionStatus> connections,
+        NodeStatus status, boolean isUp, List<ConnectionStatus> connections,
         @Nullable ReplicaFacts replica) {
 
     /** The nodes of a router, in the order of their ids. */
@@ -44,8 +44,18 @@ record NodeFacts(
         }
         return cluster.fleet().statuses().stream()
                 .map(status -> new NodeFacts(
+                        status, byNode.getOrDefault(status.node().id(), List.of()).stream().anyMatch(ConnectionStatus::isReady), byNode.getOrDefault(status.node().id(), List.of()),
+                        ReplicaFacts.of(status.node(), table, cluster.router().replication())))
+                .toList();
+    }
+
+    /** The nodes as the health checks know them. That takes no time from an event loop, and shows no connections. */
+    static List<NodeFacts> byHealth(ServedCluster cluster, RoutingTable table) {
+        return cluster.fleet().statuses().stream()
+                .map(status -> new NodeFacts(
                         status,
-                        byNode.getOrDefault(status.node().id(), List.of()),
+                        status.state() != NodeState.DOWN && status.state() != NodeState.RETURNING,
+                        List.of(),
                         ReplicaFacts.of(status.node(), table, cluster.router().replication())))
                 .toList();
     }
@@ -54,10 +64,7 @@ record NodeFacts(
         return status.node();
     }
 
-    /** Whether a command for one of its keys can be sent now, from one of the loops at least. */
-    boolean isUp() {
-        return connections.stream().anyMatch(ConnectionStatus::isReady);
-    }
+    
 
     /** Whether it should hold copies, and is not in sync or cannot be reached. */
     boolean isLostCopy() {

@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.inspect.OldValues;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.redis.Clients;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
  *
  * @param name what it is called
  * @param port where its clients connect
+ * @param source where its topology comes from
  * @param router its nodes
  * @param shares the shares of its nodes
  * @param unavailable the keys without a reachable in-sync copy
@@ -29,7 +31,7 @@ import java.util.function.Supplier;
 record ServedCluster(
         String name,
         int port,
-        RedisRouter router,
+        TopologySource source, RedisRouter router,
         Shares shares,
         UnavailableKeys unavailable,
         HotKeys hotKeys,
@@ -44,7 +46,7 @@ record ServedCluster(
         return new ServedCluster(
                 listener.cluster(),
                 listener.address().getPort(),
-                listener.router(),
+                listener.source(), listener.router(),
                 new Shares(),
                 new UnavailableKeys(),
                 listener.hotKeys(),

@@ -27,11 +27,11 @@ public final class PageFiles {
 
     private PageFiles() {}
 
-    /** The names of the files that the lesson's {@link #index} loads. */
+    /** The names of the files that {@link #index} and {@link #fleet} load. */
     public static List<String> names() {
         return Stream.concat(
                         STAGE.stream(),
-                        Stream.of("lesson.js", "scenes.js", "cache.js", "changes.js", "load.js", "server.js", "page.css", "icon.svg"))
+                        Stream.of("lesson.js", "scenes.js", "cache.js", "changes.js", "fleet.js", "fleet-wheel.js", "fleet-nodes.js", "fleet-panels.js", "fleet.css", "server.js", "page.css", "icon.svg"))
                 .toList();
     }
 
@@ -40,6 +40,14 @@ public final class PageFiles {
         return read("index.html")
                 .replace("{{token}}", Boolean.toString(token))
                 .replace("{{redis}}", Boolean.toString(redis));
+    }
+
+    /** The HTML of the fleet view. It has the lesson's frame, and its own script and styles. */
+    public static String fleet(boolean token) {
+        return index(token, false)
+                .replace("see why keys barely move", "your fleet")
+                .replace("<script", "<link rel=\"stylesheet\" href=\"page/fleet.css\">\n<script")
+                .replace("page/lesson.js", "page/fleet.js");
     }
 
     /** The text of a file. */

@@ -1,7 +1,6 @@
 // The lesson: which scenes there are, and which one the address names.
 import { full, miss } from './cache.js';
 import { crash, join, rules } from './changes.js';
-import { load } from './load.js';
 import { arrival, copies, key, loss, points, weight } from './scenes.js';
 import { ask } from './server.js';
 import { show, step } from './stage.js';
@@ -18,7 +17,7 @@ const SCENES = [
   { id: 'full', name: 'Memory', open: full, redis: true },
   { id: 'join', name: 'Move', open: join },
   { id: 'rules', name: 'Rules', open: rules },
-  { id: 'load', name: 'Your nodes', open: load },
+  { id: 'load', name: 'Your nodes', open: () => new Promise(() => location.replace('fleet')) },
 ].filter(scene => !scene.redis || document.documentElement.dataset.redis === 'true');
 
 let visit;

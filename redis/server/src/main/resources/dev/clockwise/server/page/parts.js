@@ -17,7 +17,7 @@ export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 
 export const percent = (share, digits = share > 0 && share < .01 ? 2 : 1) => (share * 100 + 1e-10).toFixed(digits);
 
 /** Text with its invisible characters spelled out, as the command shows them. */
-const plain = text => text.replace(INVISIBLE, character => {
+export const plain = text => text.replace(INVISIBLE, character => {
   const code = character.codePointAt(0);
   return code < 256 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`;
 });

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AdminPageTest {
 
     private static final List<String> FACTS =
-            List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/walk?key=k", "/page/load");
+            List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/walk?key=k", "/page/load", "/page/fleet", "/page/whatif?change=add&node=b");
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -59,7 +59,7 @@ class AdminPageTest {
     void filesNeedNoTokenAndFactsDo() throws IOException {
         try (Admin admin =
                 Admin.start(new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), served)) {
-            assertThat(status(admin, "/").join()).isEqualTo(200);
+            assertThat(List.of("/", "/lesson", "/fleet")).allMatch(path -> status(admin, path).join() == 200);
             assertThat(PageFiles.names())
                     .allMatch(name -> status(admin, "/page/" + name).join() == 200);
             assertThat(FACTS).allMatch(path -> status(admin, path).join() == 401);
@@ -138,6 +138,8 @@ class AdminPageTest {
             walk?key=k&copies=6   | copies must be a whole number from 1 to 5
             walk                  | one of key and keyBase64
             load?cluster=none     | one of redis
+            fleet?cluster=none    | one of redis
+            whatif?change=drop    | change must be add, remove or weight
             """)
     void badQuestionsAreTold(String target, String line) throws Exception {
         assertThat(fleet.get("/page/" + target).statusCode()).isEqualTo(400);
@@ -147,7 +149,7 @@ class AdminPageTest {
     @Test
     void everyFieldIsDescribed() throws Exception {
         String document = Files.readString(Path.of("README.md"));
-        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/load")) {
+        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/load", "/page/fleet")) {
             assertThat(document).contains(path);
             assertThat(fleet.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));
         }

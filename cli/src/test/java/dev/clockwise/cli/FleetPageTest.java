@@ -1,0 +1,340 @@
+package dev.clockwise.cli;
+
+import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.Locale;
+import java.util.Map;
+import java.util.List;
+import java.util.Deque;
+import java.util.Base64;
+import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.time.Duration;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import tools.jackson.databind.JsonNode;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Fault;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.server.Server;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Admin;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+/**
+ * The fleet view in each state, on real servers. With {@code -Dclockwise.screenshots=FOLDER} each state is also checked and saved at
+ * 1,440 and 390 pixels, light and dark.
+ */
+class FleetPageTest extends InBrowser {
+
+    private static final String SCREENSHOTS = System.getProperty("clockwise.screenshots", "");
+
+    private final Deque<AutoCloseable> closing = new ArrayDeque<>();
+    private String url = "";
+
+    @Override
+    String home() {
+        return url;
+    }
+
+    /** The page leaves first, or it would report that its router has gone. */
+    @AfterEach
+    void stop() throws Exception {
+        browser.open("about:blank");
+        while (!closing.isEmpty()) {
+            closing.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T closed(T resource) {
+        closing.push(resource);
+        return resource;
+    }
+
+    private ServedPage page() throws Exception {
+        ServedPage page = closed(new ServedPage(folder));
+        url = page.url();
+        return page;
+    }
+
+    /** Serves one cluster with these fields, and returns its port. */
+    private int serve(String fields) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("server.yaml"),
+                "clockwise: 1\nthreads: 1\nclusters: [{ name: shop, listen: 127.0.0.1:0, " + fields + " }]");
+        Server server = closed(Server.start(ServerDocument.read(file)));
+        url = closed(Admin.start(AdminOptions.loopback(0), Served.by(List.of(server.clusters().get(0).listener()), "1")))
+                .pageUrl();
+        return server.clusters().get(0).listener().address().getPort();
+    }
+
+    private void open(String path) {
+        browser.open(url + path);
+        await(".fleet");
+    }
+
+    private static void fill(int port, int keys) throws IOException {
+        try (TestClient client = new TestClient(port)) {
+            for (int i = 0; i < keys; i += 100) {
+                assertThat(client.ask(IntStream.range(i, i + 100)
+                                .mapToObj(key -> " user:" + key + " v")
+                                .collect(Collectors.joining("", "MSET", ""))))
+                        .isEqualTo("+OK\r\n");
+            }
+        }
+    }
+
+    /** Reads a thousand keys again and again. With a celebrity, every other read is of that key. */
+    private void traffic(int port, String celebrity) {
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Void> running = CompletableFuture.runAsync(
+                () -> {
+                    try (TestClient client = new TestClient(port)) {
+                        for (int i = 0; !done.get(); i += 20) {
+                            for (int j = i; j < i + 20; j++) {
+                                client.send("GET", j % 2 == 0 && !celebrity.isEmpty() ? celebrity : "user:" + j % 1000);
+                            }
+                            for (int j = 0; j < 20; j++) {
+                                client.read();
+                            }
+                            Thread.sleep(10);
+                        }
+                    } catch (IOException | InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                task -> new Thread(task).start());
+        closed(() -> {
+            done.set(true);
+            running.join();
+        });
+    }
+
+    private void check(String state) throws IOException {
+        assertTidy();
+        assertThat(browser.eval("document.documentElement.scrollHeight <= innerHeight").asBoolean()).as("one screen").isTrue();
+        for (String look : SCREENSHOTS.isEmpty() ? List.<String>of() : List.of("390-dark", "390-light", "1440-dark", "1440-light")) {
+            browser.resize(Integer.parseInt(look.split("-", 2)[0]), 900);
+            browser.prefer(look.split("-", 2)[1], false);
+            assertTidy();
+            JsonNode picture = browser.call("Page.captureScreenshot", Map.of("captureBeyondViewport", true));
+            Files.write(Path.of(SCREENSHOTS, state + "-" + look + ".png"), Base64.getDecoder().decode(picture.get("data").asString()));
+        }
+    }
+
+    private void assertTidy() throws IOException {
+        assertReadable(".state > *, .wheel, .fleet section");
+        assertThat(browser.eval("[...document.querySelectorAll('.why, h1')].every(e => e.scrollHeight <= e.clientHeight + 8)")
+                        .asBoolean())
+                .as("the headline is whole: " + text(".state"))
+                .isTrue();
+    }
+
+    private String places() {
+        return browser.eval("JSON.stringify([...document.querySelectorAll('.disc, section')].map(e => e.getBoundingClientRect()))")
+                .asString();
+    }
+
+    private static String percent(JsonNode share) {
+        return String.format(Locale.ROOT, "%.1f %%", 100 * share.asDouble());
+    }
+
+    private static CommandRun run(String... words) {
+        CommandRun run = CommandRun.of(words);
+        assertThat(run.code()).as(run.text() + run.err()).isZero();
+        return run;
+    }
+
+    @Test
+    void aHealthyFleetIsExploredByKeyboardUntilANodeDies() throws Exception {
+        ServedPage page = page();
+        String file = page.topology().toString();
+        fill(page.port(), 1000);
+        traffic(page.port(), "");
+        open("fleet");
+        await("h1", "All is well.");
+        await(".load b", "×");
+        await(".routers", "(this one) version 1");
+        browser.until("all keys are counted", () -> texts("td:nth-child(7)").stream()
+                        .mapToInt(keys -> keys.matches("\\d+") ? Integer.parseInt(keys) : 0)
+                        .sum()
+                == 1000);
+        JsonNode balance = run("balance", "-t", file, "--json").json().get("nodes");
+        assertThat(texts("td:nth-child(2)")).isEqualTo(balance.valueStream().map(node -> percent(node.get("share"))).toList());
+        String places = places();
+        check("healthy");
+
+        tabTo("input[name=node]");
+        browser.type("node-5");
+        browser.press("Enter");
+        JsonNode plan = run("plan", "-t", file, "--add", "node-5", "--json").json();
+        await(".change", percent(plan.at("/moved/share")) + " of keys would move");
+        assertThat(texts(".flows li")).hasSize(plan.get("flows").size());
+        assertThat(text(".change code")).isEqualTo("clockwise move -t " + file + " --add node-5");
+        tabTo(".lookup input");
+        browser.type("user:42");
+        String owner = run("owner", "-t", file, "--json", "user:42").json().get("owner").asString();
+        await(".lookup [role=status]", owner);
+        check("plan");
+        tabTo("[aria-label=\"Discard the plan\"]");
+        browser.press("Enter");
+
+        int lost = ServedPage.NODES.indexOf(owner);
+        page.server(lost).close();
+        await("h1", owner + " is down. " + percent(balance.get(lost).get("share")) + " of keys fail.");
+        await(".lookup", "Nobody serves it now.");
+        await(".why", "Connection refused");
+        assertThat(text(".state.failing")).contains("Since ", "--address " + owner + "=redis://HOST:PORT --apply");
+        assertThat(texts("tbody th").get(0)).contains(owner, "down");
+        assertThat(places()).as("nothing has jumped").isEqualTo(places);
+        check("down");
+    }
+
+    @Test
+    void aMoveIsShownWithItsProgressAndCausesNoAlarm() throws Exception {
+        ServedPage page = page();
+        LocalRedis joiner = closed(LocalRedis.start());
+        fill(page.port(), SCREENSHOTS.isEmpty() ? 3000 : 30_000);
+        traffic(page.port(), "");
+        open("fleet");
+        browser.eval("""
+                window.alarms = new Set();
+                new MutationObserver(() => document.querySelector('.state:is(.failing, .warning), tr.down')
+                  && alarms.add(document.querySelector('.state').textContent))
+                  .observe(document.body, { subtree: true, childList: true, attributes: true });
+                0
+                """);
+        CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
+                () -> run("move", "-t", page.topology().toString(), "--add", "node-5", "--address",
+                        "node-5=127.0.0.1:" + joiner.port(), "--throttle", "150keys/s", "--patience", "10", "--yes"),
+                task -> new Thread(task).start());
+
+        await(".amount", " of about ");
+        assertThat(text("h1")).matches("(19|20)\\.\\d % of keys are moving\\.");
+        assertThat(text("[aria-current=step]")).isEqualTo("Copy");
+        assertThat(texts(".flows li")).hasSize(4).allMatch(flow -> flow.contains("→ 5"));
+        check("move");
+
+        move.join();
+        await("h1", "All is well.");
+        await(".history", "the move has switched");
+        assertThat(texts("tbody tr")).hasSize(5);
+        assertThat(browser.eval("[...alarms]")).isEmpty();
+    }
+
+    @Test
+    void replicasStandInAndRefillANode() throws Exception {
+        LocalRedis first = closed(LocalRedis.start());
+        FaultProxy address = closed(FaultProxy.start(first.port()));
+        Path file = Files.writeString(
+                folder.resolve("shop.yaml"),
+                "clockwise: 1\nplacement: { type: slots }\nnodes: [{ id: shop-1, address: '127.0.0.1:" + address.port()
+                        + "' }, { id: shop-2, address: '127.0.0.1:" + closed(LocalRedis.start()).port()
+                        + "' }, { id: shop-3, address: '127.0.0.1:" + closed(LocalRedis.start()).port() + "' }]");
+        run("move", "-t", file.toString(), "--replicas", "2", "--yes", "--patience", "10");
+        int port = serve("topology: shop.yaml");
+        fill(port, 30_000);
+        open("");
+        await(".why", "each key has 2 copies in sync");
+        tabTo(".lookup input");
+        browser.type("user:42");
+        await(".lookup", "replica");
+
+        address.become(Fault.REFUSING);
+        await("h1", "shop-1 is down. Replicas serve.");
+        check("failover");
+        address.target(closed(LocalRedis.start()).port());
+        address.become(Fault.slow(Duration.ofMillis(100), 1 << 20));
+        await("h1", "shop-1 is being refilled.");
+        await(".amount", " of about ");
+        check("refill");
+        address.become(Fault.NONE);
+        await("h1", "All is well.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHotKeyIsNamedOnlyIfThatIsAllowed(boolean shown) throws Exception {
+        Files.writeString(
+                folder.resolve("shop.yaml"),
+                "clockwise: 1\nnodes: [{ id: shop-1, address: '127.0.0.1:" + closed(LocalRedis.start()).port()
+                        + "' }, { id: shop-2, address: '127.0.0.1:" + closed(LocalRedis.start()).port() + "' }]");
+        traffic(serve("topology: shop.yaml" + (shown ? ", hotKeys: { names: shown }" : "")), "<img src onerror>\u202esecret");
+        open("");
+        await("h1", "A hot key is ");
+        assertThat(text(".hot")).contains("use the near cache", shown ? "<img src onerror>\\u202esecret" : "hidden (");
+        assertThat(browser.eval("fetch('page/fleet').then(answer => answer.text())").asString().contains("secret")).isEqualTo(shown);
+        assertThat(texts("body img")).isEmpty();
+        check(shown ? "hot" : "hidden");
+    }
+
+    @Test
+    void manyNodesWithHostileIdsStayTextAndBounded() throws Exception {
+        ServedPage page = page();
+        open("fleet");
+        List<String> ids = new ArrayList<>(HOSTILE);
+        ids.add("w".repeat(4096));
+        IntStream.rangeClosed(1, 195).forEach(i -> ids.add("sessions-" + i + ".eu-west.internal:6379"));
+        page.serve(ids);
+        await("thead", "200 nodes");
+        assertThat(texts(".who bdi")).hasSize(200).containsAll(HOSTILE_SHOWN);
+        assertThat(texts("body img, body script")).isEmpty();
+        assertThat(shapes(".arcs path")).isEqualTo(200);
+        traffic(page.port(), "");
+        await(".load b", "×");
+        check("many");
+
+        page.serve(IntStream.range(0, 300).mapToObj(i -> "n" + i).toList());
+        await(".nodes .hint", "44 more nodes are not listed");
+    }
+
+    @Test
+    void theStoreAnotherClusterAndTheRouterItselfAreReported() throws Exception {
+        ServedPage page = page();
+        open("#load");
+        Files.delete(page.topology());
+        await("h1", "The store is unreachable.");
+        check("store");
+
+        tabTo(".state select");
+        browser.press("End");
+        await("h1", "lost is down. 100 % of keys fail.");
+
+        page.restartAdmin(() -> await("h1", "This router does not answer."), null);
+        await("h1", "lost is down.");
+        assertThat(browser.events("Runtime.exceptionThrown")).isEmpty();
+        browser.forget();
+    }
+
+    @Test
+    void aRedisClusterIsPlannedAndMoved() throws Exception {
+        LocalCluster cluster = closed(LocalCluster.start(3, 0, "--cluster-node-timeout", "60000"));
+        String joiner = "127.0.0.1:" + cluster.spare().port();
+        fill(serve("topology: '" + cluster.name() + "'"), 3000);
+        open("");
+        await("h1", "All is well.");
+        tabTo("input[name=node]");
+        browser.type("no address");
+        browser.press("Enter");
+        await(".problem", "write the new node as HOST:PORT");
+        browser.eval("document.activeElement.select()");
+        browser.type(joiner);
+        browser.press("Enter");
+        await(".change", "25.0 % of keys would move");
+        assertThat(text(".change code")).isEqualTo("clockwise move -t " + cluster.name() + " --add " + joiner);
+        check("cluster");
+    }
+}

@@ -1,0 +1,58 @@
+package dev.clockwise.inspect;
+
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.List;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.inspect.client.Probes;
+import dev.clockwise.Topology;
+import dev.clockwise.Node;
+/** Shows a mover's {@link MoveReport} at a few nodes, for the page of the routers. A failure is ignored. Thread-safe. */
+public final class MoveReporter implements AutoCloseable {
+
+    /** A router looks at one of so many nodes. */
+    private static final int NODES = 3;
+
+    private static final int EVERY_MILLIS = 250;
+
+    private final Probes probes;
+    private final List<Node> nodes;
+    private final Map<Node, CompletableFuture<?>> sent = new HashMap<>();
+    private volatile @Nullable MoveReport report;
+
+    /** For a move between these topologies. */
+    public MoveReporter(List<Topology> topologies, NodeOptions options) {
+        probes = new Probes(options);
+        nodes = topologies.stream().flatMap(each -> nodesOf(each).stream()).distinct().toList();
+        Future<?> unused = probes.loop().scheduleWithFixedDelay(this::send, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The nodes of a topology at which reports are shown. */
+    public static List<Node> nodesOf(Topology topology) {
+        return topology.nodes().stream().filter(Node::isActive).limit(NODES).toList();
+    }
+
+    /** Shows this from now on. It does not wait. */
+    public void show(MoveReport latest) {
+        report = latest;
+    }
+
+    private void send() {
+        MoveReport latest = report;
+        for (Node node : nodes) {
+            CompletableFuture<?> last = sent.get(node);
+            if (latest != null && (last == null || last.isDone())) {
+                sent.put(node, probes.ask(node, "CLIENT", "SETNAME", latest.name()));
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        probes.close();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.clockwise.server.admin;
+
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.List;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.Node;
+/**
+ * How a cluster stands at one moment.
+ *
+ * @param unavailable the share of keys without a reachable in-sync copy; 0 without replication
+ * @param flows what the move under way moves; null without one, and after its switch
+ * @param report what its mover reports
+ */
+record FleetFacts(
+        ServedCluster cluster,
+        RoutingTable table,
+        List<Row> rows,
+        double unavailable,
+        @Nullable Flows flows,
+        Optional<MoveReport> report,
+        List<KeyFacts> keys) {
+
+    /** Fewer commands say nothing about balance. */
+    private static final int LEAST_COMMANDS = 200;
+
+    /** From so many times its share on, a node is listed before the others. */
+    private static final double BUSY = 1.5;
+
+    /** One node, with its share of the keys. */
+    record Row(NodeFacts facts, double share, NodeHistory.Figures figures, FleetProbe.@Nullable Size size) {
+
+        Node node() {
+            return facts.node();
+        }
+
+        boolean isDown() {
+            return !facts.isUp();
+        }
+
+        boolean isOutOfSync() {
+            return facts.replica() != null && !facts.replica().member().isInSync();
+        }
+
+        boolean isRefilled() {
+            return facts.replica() != null && facts.replica().member().isJoining();
+        }
+    }
+
+    long commands() {
+        return rows.stream().mapToLong(row -> row.figures().commands()).sum();
+    }
+
+    double rate() {
+        return rows.stream().mapToDouble(row -> row.figures().rate()).sum();
+    }
+
+    /** A node's part of the commands over its share; null if that is unknown. {@code all} are the {@link #commands}. */
+    static @Nullable Double times(Row row, long all) {
+        return all < LEAST_COMMANDS || row.share() == 0 ? null : row.figures().commands() / row.share() / all;
+    }
+
+    /** The higher, the earlier a node is listed. It is coarse, so that rows keep their order. */
+    static int trouble(Row row, long all) {
+        Double times = times(row, all);
+        if (row.isDown() || row.isOutOfSync() || row.facts().status().state() == NodeState.SUSPECT) {
+            return row.isDown() ? 2000 : 1000;
+        }
+        // A small share gets few commands, and so its ratio is mostly chance.
+        boolean busy = times != null && times >= BUSY && row.figures().commands() >= LEAST_COMMANDS / 2;
+        return times != null && busy ? (int) Math.min(999, times) : 0;
+    }
+
+    boolean isMoving() {
+        return table.isMoving() || report.isPresent();
+    }
+
+    /** About how many keys the refill of a node brings; 0 if that is unknown. */
+    long expectedKeys(Row refilled) {
+        ReplicaFacts replica = refilled.facts().replica();
+        List<Row> others = rows.stream().filter(row -> !row.isOutOfSync()).toList();
+        if (replica != null && replica.member().missing().word().equals("hinted")) {
+            return others.stream()
+                    .mapToLong(row -> row.facts().replica() == null ? 0 : row.facts().replica().hints())
+                    .sum();
+        }
+        double share = others.stream().filter(row -> row.size() != null).mapToDouble(Row::share).sum();
+        long held = others.stream().mapToLong(row -> row.size() == null ? 0 : row.size().keys()).sum();
+        return share == 0 ? 0 : Math.round(held / share * refilled.share());
+    }
+}

@@ -1,0 +1,234 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.router.fleet.NodeState;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.Objects;
+import java.util.Map;
+import java.util.Locale;
+import java.util.List;
+import java.util.HashMap;
+import java.util.Comparator;
+import java.util.Collections;
+import java.util.ArrayList;
+import java.time.Instant;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.server.admin.FleetFacts.Row;
+import dev.clockwise.Placement;
+import dev.clockwise.Balance;
+/** All that the fleet view shows of one cluster. The answer is bounded, and takes no time from an event loop. */
+final class FleetPage implements Page, AutoCloseable {
+
+    private static final int MOST_NODES = 256;
+    private static final int MOST_HISTORIES = 48;
+    private static final int MOST_ROUTERS = 50;
+    private static final int MOST_KEYS = 5;
+    private static final int LONGEST_TEXT = 200;
+
+    private final Served served;
+    private final Map<String, Watch> watches = new HashMap<>();
+
+    /** What is kept for a cluster between two answers. Answers are made one at a time. */
+    private static final class Watch {
+        final NodeHistory history;
+        final FleetProbe probe;
+        private @Nullable Placement goal;
+        private @Nullable Flows flows;
+
+        Watch(ServedCluster cluster) {
+            history = new NodeHistory(cluster.fleet());
+            probe = new FleetProbe(cluster);
+        }
+
+        @Nullable
+        Flows flows(RoutingTable table, Optional<MoveReport> report) {
+            if (!table.isMoving()) {
+                return table.isCluster() ? report.map(Flows::of).orElse(null) : null;
+            }
+            Placement after = table.afterMove().placement();
+            if (after != goal) {
+                goal = after;
+                flows = Flows.between(table.placement(), after);
+            }
+            return flows;
+        }
+    }
+
+    FleetPage(Served served) {
+        this.served = served;
+        served.clusters().forEach(cluster -> watches.put(cluster.name(), new Watch(cluster)));
+    }
+
+    /** Call it each second. */
+    void tick() {
+        for (Watch watch : watches.values()) {
+            watch.history.sample(System.nanoTime());
+            watch.probe.closeIfIdle();
+        }
+    }
+
+    @Override
+    public Answer answer(Query query) {
+        query.allow("cluster");
+        ServedCluster cluster = served.askedOrAll(query).get(0);
+        Watch watch = Objects.requireNonNull(watches.get(cluster.name()));
+        RoutingTable table = cluster.fleet().table();
+        List<NodeFacts> nodes = NodeFacts.byHealth(cluster, table);
+        watch.probe.refresh(table, nodes);
+        Balance balance = cluster.shares().of(table);
+        Map<String, Double> shares = new HashMap<>();
+        balance.nodes().forEach(each -> shares.put(each.node().id(), each.share().toDouble()));
+        Optional<MoveReport> report = watch.probe.move();
+        FleetFacts fleet = new FleetFacts(
+                cluster,
+                table,
+                nodes.stream()
+                        .map(node -> new Row(
+                                node,
+                                shares.getOrDefault(node.node().id(), 0.0),
+                                watch.history.of(node.status()),
+                                watch.probe.size(node.node())))
+                        .toList(),
+                cluster.unavailable().share(table, nodes),
+                watch.flows(table, report),
+                report,
+                KeyFacts.of(cluster, MOST_KEYS));
+        return Answer.json(200, json -> {
+            json.text("cluster", cluster.name())
+                    .array("clusters", served.clusters(), each -> json.object(() -> json.text("name", each.name())
+                            .number("down", down(each))))
+                    .text("engine", table.isCluster() ? "cluster" : table.revision().storedReplicas() > 1 ? "replicated" : "plain")
+                    .number("port", cluster.port())
+                    .number("version", table.version())
+                    .text("method", balance.method().toString())
+                    .number("commandsPerSecond", Math.round(fleet.rate()))
+                    .array("headlines", Headline.of(fleet), each -> json.object(() -> write(json, each)));
+            nodes(json, fleet);
+            work(json, fleet);
+            hotKeys(json, fleet);
+            routers(json, fleet, watch.probe.routers());
+            history(json, watch.probe.history());
+        });
+    }
+
+    private static long down(ServedCluster cluster) {
+        return cluster.fleet().statuses().stream().filter(status -> status.state() == NodeState.DOWN).count();
+    }
+
+    private static void write(Json json, Headline headline) {
+        json.text("level", word(headline.level()))
+                .text("kind", headline.kind())
+                .text("title", headline.title())
+                .text("text", headline.text())
+                .text("since", headline.since() == null ? null : headline.since().toString())
+                .text("command", headline.command());
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static void nodes(Json json, FleetFacts fleet) {
+        long all = fleet.commands();
+        List<Row> listed = fleet.rows().stream()
+                .sorted(Comparator.comparingInt(row -> -FleetFacts.trouble(row, all)))
+                .limit(MOST_NODES)
+                .toList();
+        int[] place = {0};
+        json.number("nodeCount", fleet.rows().size()).array("nodes", listed, row -> json.object(() -> {
+            NodeHistory.Figures figures = row.figures();
+            ReplicaFacts replica = row.facts().replica();
+            FleetProbe.Size size = row.size();
+            json.text("id", row.node().id())
+                    .weight("weight", row.node().weight())
+                    .text("state", row.facts().word())
+                    .text("sync", replica == null ? null : replica.member().state().word())
+                    .text("cause", Wording.cut(row.facts().cause(), LONGEST_TEXT))
+                    .number("trouble", FleetFacts.trouble(row, all))
+                    .number("share", row.share())
+                    .number("commandsPerSecond", Math.round(figures.rate()))
+                    .number("errorsPerSecond", Math.ceil(10 * figures.errorRate()) / 10)
+                    .count("keys", size == null ? null : size.keys())
+                    .count("bytes", size == null ? null : size.bytes())
+                    .count("limit", size == null || size.limit() == 0 ? null : size.limit())
+                    .array("history", place[0]++ < MOST_HISTORIES ? figures.history() : List.<Long>of(), json::number);
+            maybe(json, "times", FleetFacts.times(row, all));
+            maybe(json, "p99Millis", figures.p99Millis());
+        }));
+    }
+
+    private static void maybe(Json json, String name, @Nullable Double number) {
+        if (number == null) {
+            json.nothing(name);
+        } else {
+            json.number(name, Math.rint(1000 * number) / 1000);
+        }
+    }
+
+    /** The move and the refills that are under way. */
+    private static void work(Json json, FleetFacts fleet) {
+        if (fleet.isMoving()) {
+            MoveReport report = fleet.report()
+                    .orElse(new MoveReport(fleet.table().isSwitching() ? "hold" : "copy", 0, 0, List.of()));
+            Flows flows = fleet.flows();
+            json.object("move", () -> {
+                json.text("step", report.step()).number("done", report.done()).number("total", report.total());
+                if (flows != null) {
+                    flows.write(json);
+                }
+            });
+        } else {
+            json.nothing("move");
+        }
+        json.array(
+                "refills",
+                fleet.rows().stream().filter(Row::isRefilled).limit(MOST_KEYS).toList(),
+                row -> json.object(() -> json.text("node", row.node().id())
+                        .number("done", Objects.requireNonNull(row.facts().replica()).refilled())
+                        .number("total", fleet.expectedKeys(row))));
+    }
+
+    private static void hotKeys(Json json, FleetFacts fleet) {
+        HotKeyOptions options = fleet.cluster().hotKeyOptions();
+        Instant now = Instant.now();
+        json.flag("detect", options.detect())
+                .array(
+                        "keys",
+                        fleet.keys().stream().filter(key -> key.load().hotFor() != null).toList(),
+                        key -> json.object(() -> HotPage.write(json, key, options.names() == HotKeyOptions.Names.SHOWN, now)));
+    }
+
+    /** Each router of a Redis Cluster counts versions by itself, so they cannot be compared. */
+    private static void routers(Json json, FleetFacts fleet, List<Routers.Seen> routers) {
+        boolean compared = !fleet.table().isCluster();
+        String own = fleet.cluster().fleet().options().nodes().name();
+        json.array("routers", routers.stream().limit(MOST_ROUTERS).toList(), router -> json.object(() -> json.text(
+                        "name", Wording.cut(router.name(), LONGEST_TEXT))
+                .text("host", router.host())
+                .flag("own", router.name().equals(own))
+                .count("version", compared ? router.version() : null)
+                .text("state", compared ? word(router.state()) : null)));
+    }
+
+    private static void history(Json json, List<HistoryEntry> entries) {
+        List<HistoryEntry> newestFirst = new ArrayList<>(entries);
+        Collections.reverse(newestFirst);
+        json.array("history", newestFirst, entry -> json.object(() -> json.number("version", entry.version())
+                .text("when", entry.when().map(Instant::toString).orElse(null))
+                .text("who", Wording.cut(Wording.plain(entry.who()), LONGEST_TEXT))
+                .text("command", Wording.cut(Wording.plain(entry.command()), LONGEST_TEXT))
+                .text("state", entry.revision().state().word())
+                .number("nodes", entry.revision().topology().nodes().size())));
+    }
+
+    @Override
+    public void close() {
+        watches.values().forEach(watch -> watch.probe.close());
+    }
+}

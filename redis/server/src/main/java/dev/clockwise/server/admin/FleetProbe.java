@@ -1,0 +1,172 @@
+package dev.clockwise.server.admin;
+
+import java.util.stream.Collectors;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Map;
+import java.util.List;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.inspect.client.Probes;
+import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.MoveReporter;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.Node;
+/**
+ * What the page must ask the nodes and the store for. It asks only while a page is open, on threads of its own, and never waits:
+ * a page gets the last answers. Thread-safe.
+ */
+final class FleetProbe implements AutoCloseable {
+
+    private static final int HISTORY = 12;
+    private static final long CLIENTS_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
+    private static final long SIZES_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Pattern KEYS = Pattern.compile("\\bdb0:keys=(\\d{1,18})");
+    private static final Pattern USED = Pattern.compile("\\bused_memory:(\\d{1,18})");
+    private static final Pattern LIMIT = Pattern.compile("\\bmaxmemory:(\\d{1,18})");
+    private static final String[] RESERVED =
+            Stream.concat(Stream.of("EXISTS"), ReservedKeys.ALL.stream()).toArray(String[]::new);
+
+    /** What a server holds. {@code limit} is its {@code maxmemory}, or 0. */
+    record Size(long keys, long bytes, long limit) {}
+
+    private final ServedCluster cluster;
+    private final Map<String, Size> sizes = new ConcurrentHashMap<>();
+    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    private volatile List<Routers.Seen> routers = List.of();
+    private volatile Optional<MoveReport> move = Optional.empty();
+    private volatile List<HistoryEntry> history = List.of();
+    private @Nullable Probes probes;
+    private CompletableFuture<?> listing = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> reading = CompletableFuture.completedFuture(null);
+    private long historyOf = -1;
+    private long listedAt;
+    private long sizedAt;
+    private boolean closed;
+
+    FleetProbe(ServedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** A page is open. Asks for what is due. */
+    synchronized void refresh(RoutingTable table, List<NodeFacts> nodes) {
+        if (closed) {
+            return;
+        }
+        long now = System.nanoTime();
+        boolean first = probes == null;
+        Probes open = probes == null ? new Probes(cluster.fleet().options().nodes()) : probes;
+        probes = open;
+        List<Node> up = nodes.stream().filter(NodeFacts::isUp).map(NodeFacts::node).toList();
+        if (first || now - sizedAt > SIZES_NANOS) {
+            sizedAt = now;
+            open.keepOnly(up);
+            sizes.keySet().retainAll(up.stream().map(Node::id).collect(Collectors.toSet()));
+            up.forEach(node -> askSize(open, table, node));
+        }
+        if (listing.isDone() && (first || now - listedAt > CLIENTS_NANOS)) {
+            listedAt = now;
+            Stream.concat(MoveReporter.nodesOf(table.topology()).stream().filter(up::contains), up.stream())
+                    .findFirst()
+                    .ifPresent(node -> listing = askClients(open, table, node));
+        }
+        if (reading.isDone() && (historyOf != table.version() || reading.isCompletedExceptionally())) {
+            historyOf = table.version();
+            reading = CompletableFuture.runAsync(
+                    () -> history = cluster.source().history(Math.max(0, table.version() - HISTORY + 1), table.version()),
+                    FleetProbe::inThread);
+        }
+    }
+
+    private static void inThread(Runnable task) {
+        Thread thread = new Thread(task, "clockwise-history");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void askSize(Probes open, RoutingTable table, Node node) {
+        if (!asked.add(node.id())) {
+            return;
+        }
+        CompletableFuture<Long> reserved = table.isCluster()
+                ? CompletableFuture.completedFuture(0L)
+                : open.ask(node, RESERVED).thenApply(reply -> reply instanceof Value.Number found ? found.number() : 0L);
+        CompletableFuture<?> unused = open.ask(node, "INFO", "keyspace")
+                .thenCombine(reserved, (info, own) -> Math.max(0, number(KEYS, info) - own))
+                .thenCombine(
+                        open.ask(node, "INFO", "memory"), (keys, info) -> new Size(keys, number(USED, info), number(LIMIT, info)))
+                .whenComplete((size, problem) -> {
+                    sizes.compute(node.id(), (id, old) -> size);
+                    asked.remove(node.id());
+                });
+    }
+
+    private static long number(Pattern field, Value info) {
+        Matcher found = field.matcher(info.toString());
+        return found.find() ? Long.parseLong(found.group(1)) : 0;
+    }
+
+    private CompletableFuture<?> askClients(Probes open, RoutingTable table, Node node) {
+        return open.ask(node, "CLIENT", "LIST").whenComplete((reply, problem) -> {
+            String clients = problem == null ? reply.toString() : "";
+            routers = List.copyOf(new TreeMap<>(Routers.in(clients, node, table.revision())).values());
+            move = MoveReport.in(clients);
+        });
+    }
+
+    /** Lets go of its thread and connections if no page has asked lately. */
+    synchronized void closeIfIdle() {
+        if (System.nanoTime() - sizedAt > IDLE_NANOS) {
+            release();
+        }
+    }
+
+    private void release() {
+        if (probes != null) {
+            probes.close();
+            probes = null;
+            listing = CompletableFuture.completedFuture(null);
+            asked.clear();
+            sizes.clear();
+            routers = List.of();
+            move = Optional.empty();
+        }
+    }
+
+    @Nullable
+    Size size(Node node) {
+        return sizes.get(node.id());
+    }
+
+    /** The routers that are connected to one of the nodes. */
+    List<Routers.Seen> routers() {
+        return routers;
+    }
+
+    /** The report of a mover that is at work. */
+    Optional<MoveReport> move() {
+        return move;
+    }
+
+    /** The last versions, the oldest first. */
+    List<HistoryEntry> history() {
+        return history;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        release();
+    }
+}

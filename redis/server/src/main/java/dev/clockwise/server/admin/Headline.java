@@ -1,0 +1,285 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.server.hot.KeyLoad;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.List;
+import java.time.Instant;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.server.admin.FleetFacts.Row;
+/**
+ * One thing that an operator should know about a cluster, in words.
+ *
+ * @param kind a word for programs
+ * @param since when it began; null if that is unknown
+ * @param command what helps; empty if no command does
+ */
+record Headline(Level level, String kind, String title, String text, @Nullable Instant since, String command) {
+
+    private static final int LONGEST_ID = 28;
+
+    enum Level {
+        /** Commands fail. */
+        FAILING,
+        /** All is served, but something needs attention. */
+        WARNING,
+        /** A planned change, or a repair, is under way. */
+        WORKING,
+        WELL
+    }
+
+    /** All that holds, the most urgent first. There is at least one. */
+    static List<Headline> of(FleetFacts fleet) {
+        List<Headline> all = Stream.of(
+                        stuck(fleet), down(fleet), store(fleet), outOfSync(fleet), move(fleet), suspect(fleet), hot(fleet))
+                .flatMap(Optional::stream)
+                .sorted(Comparator.comparing(Headline::level))
+                .toList();
+        return all.isEmpty() ? List.of(well(fleet)) : all;
+    }
+
+    /** A verb with the option that names the cluster's topology. */
+    static String command(ServedCluster cluster, String verb) {
+        String name = cluster.source() instanceof FixedTopologySource ? "TOPOLOGY" : cluster.source().name();
+        return "clockwise " + verb + " -t " + Wording.shell(name);
+    }
+
+    private static List<Row> rows(FleetFacts fleet, Predicate<Row> which) {
+        return fleet.rows().stream().filter(row -> row.node().isActive()).filter(which).toList();
+    }
+
+    private static String id(Row row) {
+        return Wording.cut(Wording.plain(row.node().id()), LONGEST_ID);
+    }
+
+    private static String who(List<Row> rows, String one, String several) {
+        return rows.size() == 1 ? id(rows.get(0)) + " " + one : Wording.count(rows.size()) + " nodes " + several;
+    }
+
+    private static String cause(Row row) {
+        String why = Wording.cut(row.facts().status().why(), 110);
+        return "Cause: " + why + ". ";
+    }
+
+    private static Optional<Headline> stuck(FleetFacts fleet) {
+        if (fleet.table().active().isEmpty()) {
+            return Optional.of(new Headline(
+                    Level.FAILING, "empty", "No node owns any key.", "Give a node a weight above 0.", null, ""));
+        }
+        if (fleet.table().membership() != null && fleet.table().membership().isBehind()) {
+            return Optional.of(new Headline(
+                    Level.FAILING,
+                    "store",
+                    "This router has an old topology.",
+                    "The nodes have seen a newer one. It serves no key until it can read the store.",
+                    null,
+                    ""));
+        }
+        return !fleet.table().isOverdue()
+                ? Optional.empty()
+                : Optional.of(new Headline(
+                        Level.FAILING,
+                        "stuck",
+                        "A move is stuck in its hold.",
+                        "Commands on the moving keys fail. Restore this router's access to the store, or cancel the move.",
+                        null,
+                        command(fleet.cluster(), "move") + " --cancel"));
+    }
+
+    private static Optional<Headline> down(FleetFacts fleet) {
+        List<Row> down = rows(fleet, Row::isDown);
+        if (down.isEmpty()) {
+            return fleet.unavailable() == 0 ? Optional.empty() : Optional.of(lost(fleet, "No copy is in sync", "", null));
+        }
+        Row first = down.stream().min(Comparator.comparing(row -> row.figures().since())).orElseThrow();
+        String who = who(down, "is down", "are down");
+        Instant since = first.figures().since();
+        String share = Wording.percent(down.stream().mapToDouble(Row::share).sum());
+        if (fleet.unavailable() > 0) {
+            return Optional.of(lost(fleet, who, cause(first), since));
+        }
+        if (fleet.table().revision().storedReplicas() > 1) {
+            String problem = fleet.cluster().router().replication().problem();
+            return Optional.of(new Headline(
+                    problem == null ? Level.WARNING : Level.FAILING,
+                    "down",
+                    who + ". Replicas serve.",
+                    cause(first) + "They stand in for " + share + " of the keys. "
+                            + (problem == null ? "Start it again, and it is refilled. Or replace it." : "Writes may fail: " + problem + "."),
+                    since,
+                    command(fleet.cluster(), "move") + " --replace " + newAddress(first)));
+        }
+        if (fleet.cluster().fleet().options().policy() == FailurePolicy.REROUTE) {
+            return Optional.of(new Headline(
+                    Level.WARNING,
+                    "down",
+                    who + ". " + share + " of keys are cold.",
+                    cause(first) + "Other nodes stand in without its data. Start it again, or give it an empty server.",
+                    since,
+                    replacement(fleet, first)));
+        }
+        String title = who + ". " + share + " of keys fail.";
+        if (fleet.table().isCluster()) {
+            return Optional.of(new Headline(
+                    Level.FAILING,
+                    "down",
+                    title,
+                    cause(first) + "The cluster promotes its replica after cluster-node-timeout. Without one, start it again.",
+                    since,
+                    command(fleet.cluster(), "check")));
+        }
+        return Optional.of(
+                NodeAddress.of(first.node()).group() != null
+                        ? new Headline(
+                                Level.FAILING,
+                                "down",
+                                title,
+                                cause(first) + "Its Sentinels should promote a replica. If they do not, see their logs.",
+                                since,
+                                "")
+                        : new Headline(
+                                Level.FAILING,
+                                "down",
+                                title,
+                                cause(first) + "Start its server again. If its data is lost, give it an empty one.",
+                                since,
+                                replacement(fleet, first)));
+    }
+
+    private static Headline lost(FleetFacts fleet, String what, String cause, @Nullable Instant since) {
+        return new Headline(
+                Level.FAILING,
+                "down",
+                what + ". " + Wording.percent(fleet.unavailable()) + " of keys fail.",
+                cause + "These keys have no in-sync copy. Start the servers again. If their data is lost, recover.",
+                since,
+                command(fleet.cluster(), "recover"));
+    }
+
+    private static String replacement(FleetFacts fleet, Row row) {
+        return command(fleet.cluster(), "plan") + " --address " + newAddress(row) + " --apply";
+    }
+
+    private static String newAddress(Row row) {
+        return Wording.shell(row.node().id() + "=redis://HOST:PORT");
+    }
+
+    private static Optional<Headline> store(FleetFacts fleet) {
+        String away = fleet.cluster().fleet().storeAway();
+        String why = away != null ? away : fleet.cluster().fleet().refusal();
+        if (why == null) {
+            return Optional.empty();
+        }
+        String title = away == null
+                ? "The new topology was refused."
+                : fleet.table().isCluster() ? "The cluster cannot be read." : "The store is unreachable.";
+        return Optional.of(new Headline(
+                Level.WARNING,
+                "store",
+                title,
+                "Version " + fleet.table().version() + " is still served, but no change can follow. " + Wording.cut(why, 160),
+                null,
+                command(fleet.cluster(), fleet.table().isCluster() ? "check" : "topology show")));
+    }
+
+    private static Optional<Headline> outOfSync(FleetFacts fleet) {
+        List<Row> behind = rows(fleet, row -> row.isOutOfSync() && !row.isDown());
+        List<Row> refilled = behind.stream().filter(Row::isRefilled).toList();
+        String problem = fleet.cluster().router().replication().problem();
+        if (behind.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                refilled.isEmpty()
+                        ? new Headline(
+                                Level.WARNING,
+                                "out-of-sync",
+                                who(behind, "is out of sync.", "are out of sync."),
+                                "Its keys have one copy less. "
+                                        + (problem == null ? "It is refilled when every router reaches it." : "It cannot return: " + problem + "."),
+                                null,
+                                command(fleet.cluster(), "topology routers"))
+                        : new Headline(
+                                Level.WORKING,
+                                "refill",
+                                who(refilled, "is being refilled.", "are being refilled."),
+                                "The other nodes serve its keys meanwhile. Restart no other node until it is in sync.",
+                                null,
+                                ""));
+    }
+
+    private static Optional<Headline> move(FleetFacts fleet) {
+        if (!fleet.isMoving()) {
+            return Optional.empty();
+        }
+        Flows flows = fleet.flows();
+        String step = fleet.report().map(MoveReport::step).orElse("");
+        String title = flows != null && flows.moved() > 0
+                ? Wording.percent(flows.moved()) + " of keys are moving."
+                : step.equals("remove") ? "A move is cleaning up." : "A move is under way.";
+        String text = fleet.table().isCluster()
+                ? "The cluster serves each slot while it moves."
+                : fleet.table().isMoving()
+                        ? "The old owners serve until the switch."
+                        : step.equals("remove") ? "All keys are served by their owners. Leftover copies are being deleted." : "All keys are served.";
+        return Optional.of(new Headline(
+                Level.WORKING,
+                "move",
+                title,
+                fleet.report().isPresent() ? text : text + " No mover reports its progress. If it has died, run it again or cancel.",
+                null,
+                fleet.report().isPresent() ? "" : command(fleet.cluster(), "move") + " --cancel"));
+    }
+
+    private static Optional<Headline> suspect(FleetFacts fleet) {
+        List<Row> suspects = rows(fleet, row -> row.facts().status().state() == NodeState.SUSPECT);
+        return suspects.stream()
+                .findFirst()
+                .map(first -> new Headline(
+                        Level.WARNING,
+                        "suspect",
+                        who(suspects, "has failed a check.", "have failed a check."),
+                        cause(first) + "It counts as down after " + fleet.cluster().fleet().options().checks().bad() + " in a row.",
+                        first.figures().since(),
+                        ""));
+    }
+
+    private static Optional<Headline> hot(FleetFacts fleet) {
+        return fleet.keys().stream()
+                .filter(key -> key.load().hotFor() != null && !key.cached())
+                .findFirst()
+                .map(key -> new Headline(
+                        Level.WARNING,
+                        "hot",
+                        "A hot key is " + Wording.percent(key.load().partOfNode()) + " of "
+                                + Wording.cut(Wording.plain(key.load().node()), LONGEST_ID) + "’s load.",
+                        key.load().remedy() == KeyLoad.Remedy.NEAR_CACHE
+                                ? "No weight spreads one key. It is mostly read, so the near cache would answer it."
+                                : "No weight spreads one key. Let your application spread it over sub-keys.",
+                        Instant.now().minus(Objects.requireNonNull(key.load().hotFor())),
+                        ""));
+    }
+
+    private static Headline well(FleetFacts fleet) {
+        int nodes = fleet.table().active().size();
+        int replicas = fleet.table().revision().storedReplicas();
+        
+        return new Headline(
+                Level.WELL,
+                "well",
+                "All is well.",
+                (nodes == 1 ? "The one node answers" : "All " + Wording.count(nodes) + " nodes answer")
+                        + (replicas > 1 ? ", and each key has " + replicas + " copies in sync." : "."),
+                null,
+                "");
+    }
+}

@@ -1,0 +1,74 @@
+// The wheel of the fleet: one arc for each node, as long as its share. Outside it stands the load, or what moves.
+import { html, nothing, svg } from './lit-html.js';
+import { core, count, most, percent, sum } from './parts.js';
+import { BAND, BOX, OUTSIDE, pins, sectors } from './ring.js';
+
+const HEIGHT = 50, ROOM = 86, LIFTED = [OUTSIDE + 4, OUTSIDE + 52], MARKED = 16;
+const OTHERS = { colour: 'nobody' };
+
+/** Arcs in the order of names. Nodes beyond those that the server lists are one last arc. */
+function arcsOf(fleet, ids, look) {
+  const facts = new Map(fleet.nodes.map(node => [node.id, node]));
+  let turn = 0;
+  const arcs = ids.map(id => facts.get(id)).filter(node => node.share).map(node => {
+    const gap = Math.min(.002, node.share / 12), start = turn;
+    turn += node.share;
+    return { ...node, node: look(node.id), start, from: start + gap, to: turn - gap, turn: turn - node.share / 2,
+      hollow: node.state === 'down' || node.state === 'returning', pale: node.sync && node.sync !== 'in-sync' };
+  });
+  return turn > .999 ? arcs : [...arcs, { node: OTHERS, from: turn, to: 1 }];
+}
+
+function load(arcs) {
+  const serving = arcs.filter(arc => arc.times && !arc.hollow);
+  if (!serving.length) return nothing;
+  const unit = Math.min(HEIGHT, ROOM / most(serving.map(arc => arc.times))), line = OUTSIDE + unit;
+  const top = arc => OUTSIDE + unit * arc.times;
+  return [
+    sectors(serving.map(arc => ({ ...arc, radii: [OUTSIDE, Math.min(line, top(arc))] })), null, .85),
+    sectors(serving.map(arc => ({ ...arc, radii: [line, top(arc)] }))),
+    svg`<circle class="fair" r=${line} />`,
+  ];
+}
+
+/** What leaves a node stands above the beginning of its arc, in the colour of the node that gets it. */
+function leaving(arcs, flows, look) {
+  const next = new Map(arcs.map(arc => [arc.id, arc.from]));
+  return flows.filter(flow => next.has(flow.from)).map(flow => {
+    const from = next.get(flow.from);
+    next.set(flow.from, from + flow.share);
+    return { from, to: from + flow.share, node: look(flow.to), source: look(flow.from), turn: from + flow.share / 2 };
+  });
+}
+
+function coreOf(fleet, arcs, movement) {
+  const share = part => html`${percent(part)}<small> %</small>`;
+  const down = sum(arcs.filter(arc => arc.hollow).map(arc => arc.share));
+  if (movement?.moved) return core(fleet.move ? 'moving' : 'would move', share(movement.moved), `of keys, ${movement.method}`);
+  if (down) return core('down', share(down), 'of keys have their owner there');
+  const rate = fleet.commandsPerSecond;
+  return core('this router', rate < 10000 ? count(rate) : html`${count(Math.round(rate / 1000))}<small> k</small>`, 'commands a second');
+}
+
+export function wheelOf(fleet, ids, look, movement) {
+  const arcs = arcsOf(fleet, ids, look), pieces = leaving(arcs, movement?.flows ?? [], look);
+  const faint = arc => arc.pale || pieces.length;
+  const marked = (arcs.length <= MARKED ? arcs : arcs.filter(arc => arc.trouble).slice(0, 8)).filter(arc => arc.id !== undefined);
+  const targets = pieces.length <= MARKED ? pieces : pieces.slice(0, 1);
+  const size = 1.25;
+  return html`
+    <figure class="wheel">
+      <div class="disc">
+        <svg viewBox="${-BOX / 2} ${-BOX / 2} ${BOX} ${BOX}" aria-hidden="true">
+          ${sectors(arcs.filter(arc => !arc.hollow && !faint(arc)))}
+          ${sectors(arcs.filter(arc => !arc.hollow && faint(arc)), BAND, 1)}
+          <g class="gone">${sectors(arcs.filter(arc => arc.hollow))}</g>
+          ${pieces.length ? [sectors(pieces.map(piece => ({ ...piece, node: piece.source }))), sectors(pieces, LIFTED)] : load(arcs)}
+          ${pins(marked.map(arc => ({ ...arc, size })), { stems: false })}
+          ${pins(targets.map(piece => ({ ...piece, size: 1 })), { stems: false, orbit: LIFTED[1] + 22 })}
+        </svg>
+        <p class="core">${coreOf(fleet, arcs, movement)}</p>
+      </div>
+      <figcaption>${pieces.length ? 'Outside: what moves, in the colour of its new owner.' : 'Width: share. Height: load. Dotted: fair.'}</figcaption>
+    </figure>`;
+}

@@ -1,0 +1,123 @@
+// The fleet view: one headline, the wheel, the nodes, and panels. It asks once a second, and changes nothing.
+import { nodesOf } from './fleet-nodes.js';
+import { change, command, history, hotKeys, lookup, routers, time } from './fleet-panels.js';
+import { wheelOf } from './fleet-wheel.js';
+import { html, nothing, render } from './lit-html.js';
+import { inOrder, looks } from './parts.js';
+import { ask, oneAtATime, pause } from './server.js';
+
+const EVERY = 1000, STALE = 5000;
+const SIGNS = {
+  failing: 'M8 8l16 16M24 8L8 24',
+  warning: 'M16 6v13M16 26v.01',
+  working: 'M5 16h21M18 8l8 8-8 8',
+  well: 'M6 17l7 7L26 9',
+};
+
+/** All that is shown. `plan` and `found` are the answers to the two forms. */
+const view = { cluster: new URLSearchParams(location.search).get('cluster'), kind: 'add', colours: new Map() };
+const { signal } = new AbortController();
+const question = (path, query) => ask(path, view.cluster ? { cluster: view.cluster, ...query } : query, signal);
+
+const actions = {
+  draw,
+  kind(kind) {
+    Object.assign(view, { kind, asked: undefined, plan: undefined });
+    draw();
+  },
+  plan: oneAtATime(async query => {
+    const { cluster } = view;
+    view.asked = query;
+    const plan = query && await question('whatif', query);
+    if (view.asked === query && view.cluster === cluster) view.plan = plan;
+    draw();
+  }),
+  find: oneAtATime(async key => {
+    const { cluster } = view;
+    view.key = key;
+    const found = key ? await question('../explain', { key }) : undefined;
+    if (view.cluster === cluster) view.found = found;
+    draw();
+  }),
+};
+
+function choose(cluster) {
+  Object.assign(view, { cluster, asked: undefined, plan: undefined, found: undefined, colours: new Map() });
+  window.history.replaceState(null, '', `?cluster=${cluster}`);
+  refresh();
+}
+
+const refresh = oneAtATime(async () => {
+  const { cluster } = view, fleet = await question('fleet', {});
+  if (view.cluster !== cluster) return;
+  const changed = view.fleet?.version !== fleet.version;
+  Object.assign(view, { fleet, cluster: fleet.cluster, seen: performance.now() });
+  draw();
+  if (view.asked && changed) actions.plan(view.asked);
+  if (view.key) actions.find(view.key);
+});
+
+/** Old figures must not look current. */
+const silence = () => performance.now() - view.seen > STALE && !document.hidden && view.asking && {
+  level: 'failing', kind: 'silent', title: 'This router does not answer.', text: 'All figures below are old. Is clockwise up still running?',
+};
+
+function headline({ clusters, cluster, headlines }) {
+  const [{ level, kind, title, text, since, command: remedy }, ...others] = silence() ? [silence()] : headlines;
+  document.title = `${title} · ${cluster} · Clockwise`;
+  return html`
+    <header class="state ${level}" data-kind=${kind}>
+      <svg class="sign" viewBox="0 0 32 32" aria-hidden="true"><path d=${SIGNS[level]} /></svg>
+      <h1 aria-live="polite">${title}</h1>
+      <p class="why">${since ? html`<b>Since ${time(since)}.</b> ` : nothing}${text}
+        ${others.map(other => html`<b> Also: ${other.title}</b>`)}</p>
+      <p class="remedy">${remedy ? command(remedy) : nothing}</p>
+      <nav aria-label="Views">
+        ${clusters.length < 2 ? nothing : html`
+          <select aria-label="Cluster" @change=${event => choose(event.target.value)}>
+            ${clusters.map(({ name, down }) => html`<option value=${name} ?selected=${name === cluster}>${name}${down ? ` (${down} down)` : ''}</option>`)}
+          </select>`}
+        <a href="lesson">The lesson</a>
+      </nav>
+    </header>`;
+}
+
+function draw() {
+  const { fleet, plan, colours } = view;
+  if (!fleet) return;
+  const movement = fleet.move ?? (plan?.problem ? undefined : plan);
+  // The present nodes get their colours first, so a plan changes none of them.
+  const present = inOrder(fleet.nodes.map(node => node.id));
+  const known = looks(present, colours);
+  const coming = (movement?.flows ?? []).flatMap(flow => [flow.from, flow.to]).filter(id => !known.has(id));
+  const nodes = coming.length ? looks([...present, ...new Set(coming)], new Map(colours)) : known;
+  const look = id => nodes.get(id) ?? looks([id]).get(id);
+  render(html`
+    <div class="fleet ${silence() ? 'old' : ''}">
+      ${headline(fleet)}
+      <main>
+        ${wheelOf(fleet, present, look, movement)}
+        ${nodesOf(fleet, present, look)}
+        ${change(view, present, look, actions)}
+        ${lookup(view, look, actions)}
+        ${hotKeys(fleet, look)}
+        <div class="record">${routers(fleet)}${history(fleet)}</div>
+      </main>
+    </div>`, document.getElementById('page'));
+}
+
+async function follow() {
+  setInterval(() => silence() && draw(), EVERY);
+  for (;;) {
+    view.seen = performance.now();
+    view.asking = true;
+    await refresh();
+    view.asking = false;
+    await pause(EVERY);
+    await new Promise(requestAnimationFrame); // never comes while the tab is hidden
+  }
+}
+
+// The addresses of the lesson's scenes also work where the fleet comes first.
+if (location.hash && location.hash !== '#load') location.replace(`lesson${location.search}${location.hash}`);
+else follow();
