@@ -1,39 +1,38 @@
 package dev.clockwise.cli;
 
-import java.util.stream.Collectors;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
-import java.util.concurrent.CompletableFuture;
-import java.util.Locale;
-import java.util.Map;
-import java.util.List;
-import java.util.Deque;
-import java.util.Base64;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import tools.jackson.databind.JsonNode;
-import dev.clockwise.testkit.TestClient;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.server.Server;
+import dev.clockwise.server.admin.Admin;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
-import dev.clockwise.local.LocalRedis;
-import dev.clockwise.local.LocalCluster;
-import dev.clockwise.server.Server;
-import dev.clockwise.server.document.ServerDocument;
-import dev.clockwise.server.admin.Served;
-import dev.clockwise.server.admin.AdminOptions;
-import dev.clockwise.server.admin.Admin;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
 /**
  * The fleet view in each state, on real servers. With {@code -Dclockwise.screenshots=FOLDER} each state is also checked and saved at
  * 1,440 and 390 pixels, light and dark.
@@ -76,7 +75,9 @@ class FleetPageTest extends InBrowser {
                 folder.resolve("server.yaml"),
                 "clockwise: 1\nthreads: 1\nclusters: [{ name: shop, listen: 127.0.0.1:0, " + fields + " }]");
         Server server = closed(Server.start(ServerDocument.read(file)));
-        url = closed(Admin.start(AdminOptions.loopback(0), Served.by(List.of(server.clusters().get(0).listener()), "1")))
+        url = closed(Admin.start(
+                        AdminOptions.loopback(0),
+                        Served.by(List.of(server.clusters().get(0).listener()), "1")))
                 .pageUrl();
         return server.clusters().get(0).listener().address().getPort();
     }
@@ -125,26 +126,35 @@ class FleetPageTest extends InBrowser {
 
     private void check(String state) throws IOException {
         assertTidy();
-        assertThat(browser.eval("document.documentElement.scrollHeight <= innerHeight").asBoolean()).as("one screen").isTrue();
-        for (String look : SCREENSHOTS.isEmpty() ? List.<String>of() : List.of("390-dark", "390-light", "1440-dark", "1440-light")) {
+        assertThat(browser.eval("document.documentElement.scrollHeight <= innerHeight")
+                        .asBoolean())
+                .as("one screen")
+                .isTrue();
+        for (String look : SCREENSHOTS.isEmpty()
+                ? List.<String>of()
+                : List.of("390-dark", "390-light", "1440-dark", "1440-light")) {
             browser.resize(Integer.parseInt(look.split("-", 2)[0]), 900);
             browser.prefer(look.split("-", 2)[1], false);
             assertTidy();
             JsonNode picture = browser.call("Page.captureScreenshot", Map.of("captureBeyondViewport", true));
-            Files.write(Path.of(SCREENSHOTS, state + "-" + look + ".png"), Base64.getDecoder().decode(picture.get("data").asString()));
+            Files.write(
+                    Path.of(SCREENSHOTS, state + "-" + look + ".png"),
+                    Base64.getDecoder().decode(picture.get("data").asString()));
         }
     }
 
     private void assertTidy() throws IOException {
         assertReadable(".state > *, .wheel, .fleet section");
-        assertThat(browser.eval("[...document.querySelectorAll('.why, h1')].every(e => e.scrollHeight <= e.clientHeight + 8)")
+        assertThat(browser.eval(
+                                "[...document.querySelectorAll('.why, h1')].every(e => e.scrollHeight <= e.clientHeight + 8)")
                         .asBoolean())
                 .as("the headline is whole: " + text(".state"))
                 .isTrue();
     }
 
     private String places() {
-        return browser.eval("JSON.stringify([...document.querySelectorAll('.disc, section')].map(e => e.getBoundingClientRect()))")
+        return browser.eval(
+                        "JSON.stringify([...document.querySelectorAll('.disc, section')].map(e => e.getBoundingClientRect()))")
                 .asString();
     }
 
@@ -168,12 +178,17 @@ class FleetPageTest extends InBrowser {
         await("h1", "All is well.");
         await(".load b", "×");
         await(".routers", "(this one) version 1");
-        browser.until("all keys are counted", () -> texts("td:nth-child(7)").stream()
-                        .mapToInt(keys -> keys.matches("\\d+") ? Integer.parseInt(keys) : 0)
-                        .sum()
-                == 1000);
+        browser.until(
+                "all keys are counted",
+                () -> texts("td:nth-child(7)").stream()
+                                .mapToInt(keys -> keys.matches("\\d+") ? Integer.parseInt(keys) : 0)
+                                .sum()
+                        == 1000);
         JsonNode balance = run("balance", "-t", file, "--json").json().get("nodes");
-        assertThat(texts("td:nth-child(2)")).isEqualTo(balance.valueStream().map(node -> percent(node.get("share"))).toList());
+        assertThat(texts("td:nth-child(2)"))
+                .isEqualTo(balance.valueStream()
+                        .map(node -> percent(node.get("share")))
+                        .toList());
         String places = places();
         check("healthy");
 
@@ -186,7 +201,10 @@ class FleetPageTest extends InBrowser {
         assertThat(text(".change code")).isEqualTo("clockwise move -t " + file + " --add node-5");
         tabTo(".lookup input");
         browser.type("user:42");
-        String owner = run("owner", "-t", file, "--json", "user:42").json().get("owner").asString();
+        String owner = run("owner", "-t", file, "--json", "user:42")
+                .json()
+                .get("owner")
+                .asString();
         await(".lookup [role=status]", owner);
         check("plan");
         tabTo("[aria-label=\"Discard the plan\"]");
@@ -218,8 +236,19 @@ class FleetPageTest extends InBrowser {
                 0
                 """);
         CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
-                () -> run("move", "-t", page.topology().toString(), "--add", "node-5", "--address",
-                        "node-5=127.0.0.1:" + joiner.port(), "--throttle", "150keys/s", "--patience", "10", "--yes"),
+                () -> run(
+                        "move",
+                        "-t",
+                        page.topology().toString(),
+                        "--add",
+                        "node-5",
+                        "--address",
+                        "node-5=127.0.0.1:" + joiner.port(),
+                        "--throttle",
+                        "150keys/s",
+                        "--patience",
+                        "10",
+                        "--yes"),
                 task -> new Thread(task).start());
 
         await(".amount", " of about ");
@@ -242,8 +271,10 @@ class FleetPageTest extends InBrowser {
         Path file = Files.writeString(
                 folder.resolve("shop.yaml"),
                 "clockwise: 1\nplacement: { type: slots }\nnodes: [{ id: shop-1, address: '127.0.0.1:" + address.port()
-                        + "' }, { id: shop-2, address: '127.0.0.1:" + closed(LocalRedis.start()).port()
-                        + "' }, { id: shop-3, address: '127.0.0.1:" + closed(LocalRedis.start()).port() + "' }]");
+                        + "' }, { id: shop-2, address: '127.0.0.1:"
+                        + closed(LocalRedis.start()).port()
+                        + "' }, { id: shop-3, address: '127.0.0.1:"
+                        + closed(LocalRedis.start()).port() + "' }]");
         run("move", "-t", file.toString(), "--replicas", "2", "--yes", "--patience", "10");
         int port = serve("topology: shop.yaml");
         fill(port, 30_000);
@@ -270,13 +301,19 @@ class FleetPageTest extends InBrowser {
     void aHotKeyIsNamedOnlyIfThatIsAllowed(boolean shown) throws Exception {
         Files.writeString(
                 folder.resolve("shop.yaml"),
-                "clockwise: 1\nnodes: [{ id: shop-1, address: '127.0.0.1:" + closed(LocalRedis.start()).port()
-                        + "' }, { id: shop-2, address: '127.0.0.1:" + closed(LocalRedis.start()).port() + "' }]");
-        traffic(serve("topology: shop.yaml" + (shown ? ", hotKeys: { names: shown }" : "")), "<img src onerror>\u202esecret");
+                "clockwise: 1\nnodes: [{ id: shop-1, address: '127.0.0.1:"
+                        + closed(LocalRedis.start()).port() + "' }, { id: shop-2, address: '127.0.0.1:"
+                        + closed(LocalRedis.start()).port() + "' }]");
+        traffic(
+                serve("topology: shop.yaml" + (shown ? ", hotKeys: { names: shown }" : "")),
+                "<img src onerror>\u202esecret");
         open("");
         await("h1", "A hot key is ");
         assertThat(text(".hot")).contains("use the near cache", shown ? "<img src onerror>\\u202esecret" : "hidden (");
-        assertThat(browser.eval("fetch('page/fleet').then(answer => answer.text())").asString().contains("secret")).isEqualTo(shown);
+        assertThat(browser.eval("fetch('page/fleet').then(answer => answer.text())")
+                        .asString()
+                        .contains("secret"))
+                .isEqualTo(shown);
         assertThat(texts("body img")).isEmpty();
         check(shown ? "hot" : "hidden");
     }

@@ -29,7 +29,7 @@ abstract class InBrowser {
 
     private static final String LESSON_PARTS = ".say p, .panel > *, .disc, figcaption, .commands";
 
-@TempDir
+    @TempDir
     Path folder = Path.of("");
 
     Chromium browser;

@@ -10,13 +10,11 @@ import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -240,7 +238,9 @@ class LessonFiguresTest extends InBrowser {
         List<Map<String, Long>> keys = new ArrayList<>();
         for (JsonNode balance : printed()) {
             Map<String, Long> owned = new TreeMap<>();
-            balance.get("nodes").forEach(node -> owned.put(node.get("id").asString(), node.get("keys").asLong()));
+            balance.get("nodes")
+                    .forEach(node -> owned.put(
+                            node.get("id").asString(), node.get("keys").asLong()));
             keys.add(owned);
         }
         List<String> expected = new ArrayList<>();
@@ -274,10 +274,16 @@ class LessonFiguresTest extends InBrowser {
     private List<Boolean> assertRules() throws Exception {
         List<JsonNode> plans = printed();
         assertThat(texts(".rules .figure"))
-                .isEqualTo(plans.stream().map(plan -> plan.at("/moved/keys").asString()).toList());
+                .isEqualTo(plans.stream()
+                        .map(plan -> plan.at("/moved/keys").asString())
+                        .toList());
         assertThat(texts(".rules .needless"))
-                .isEqualTo(plans.stream().map(plan -> plan.at("/needless/keys").asString() + " needless").toList());
-        return plans.stream().map(plan -> plan.at("/needless/keys").asLong() > 0).toList();
+                .isEqualTo(plans.stream()
+                        .map(plan -> plan.at("/needless/keys").asString() + " needless")
+                        .toList());
+        return plans.stream()
+                .map(plan -> plan.at("/needless/keys").asLong() > 0)
+                .toList();
     }
 
     /** The rows show the shares that the scene's commands print, before and after. Returns these shares. */

@@ -3,18 +3,15 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lesson for every reader and every fleet. {@link LessonFiguresTest} checks what it says. */
 class LessonPageTest extends InBrowser {
@@ -55,7 +52,9 @@ class LessonPageTest extends InBrowser {
             assertReadable();
             assertThat(text(".say").split(" ", -1)).as(scene).hasSizeLessThanOrEqualTo(40);
             if (!scene.equals("load")) {
-                assertThat(texts(".heads + .rows")).as("%s: column heads", scene).hasSameSizeAs(texts(".rows"));
+                assertThat(texts(".heads + .rows"))
+                        .as("%s: column heads", scene)
+                        .hasSameSizeAs(texts(".rows"));
             }
             for (int step = 0; step < 20; step++) {
                 browser.press("Shift+ArrowLeft");
@@ -193,5 +192,4 @@ class LessonPageTest extends InBrowser {
                         .asString())
                 .doesNotContain(TOKEN);
     }
-
 }

@@ -2,8 +2,6 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeTrustOption;
@@ -20,6 +18,7 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ServerOrder;
+import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.LastMove;
@@ -28,6 +27,7 @@ import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -85,8 +85,8 @@ public final class MoveCommand implements Callable<Integer> {
     /** Whether keys have replicas before the move or after it. */
     private boolean replicated;
 
-/** The topologies at whose nodes the progress is shown. */
-private List<Topology> reported = List.of();
+    /** The topologies at whose nodes the progress is shown. */
+    private List<Topology> reported = List.of();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -168,7 +168,7 @@ private List<Topology> reported = List.of();
             TopologyOptions.requireActive(wanted.topology());
             Addresses.requireFitFor(origin, wanted.topology());
             Topology after = embedded.fill(origin, wanted.topology());
-reported = List.of(present.topology(), after);
+            reported = List.of(present.topology(), after);
             boolean begins = goal.setsReplicas() && present.storedReplicas() == 1 && after.replicas() > 1;
             replicated = begins || present.storedReplicas() > 1;
             if (GoalOptions.same(present.topology(), after) && !begins) {

@@ -1,13 +1,14 @@
 package dev.clockwise.cli.move;
 
-import java.util.Locale;
-import java.util.List;
-import dev.clockwise.mover.move.Step;
-import dev.clockwise.mover.move.Progress;
-import dev.clockwise.mover.copy.Copied;
-import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.inspect.MoveReporter;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Copied;
+import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.move.Step;
+import java.util.List;
+import java.util.Locale;
+
 /** Passes the progress of a move on, and shows it to the routers too. Used on the thread of the move. */
 final class ReportedProgress implements Progress {
 

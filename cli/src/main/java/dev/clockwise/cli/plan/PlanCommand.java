@@ -1,9 +1,5 @@
 package dev.clockwise.cli.plan;
 
-import dev.clockwise.cli.options.ClusterOptions;
-import dev.clockwise.mover.cluster.SlotTransfer;
-import dev.clockwise.mover.cluster.WeightChange;
-
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
@@ -14,6 +10,7 @@ import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.load.LoadForecast;
 import dev.clockwise.cli.load.LoadOptions;
+import dev.clockwise.cli.options.ClusterOptions;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyName;
@@ -25,6 +22,8 @@ import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.OldValues;
+import dev.clockwise.mover.cluster.SlotTransfer;
+import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Wording;
@@ -143,7 +142,8 @@ public final class PlanCommand implements Callable<Integer> {
         }
         if (isCluster()) {
             ClusterOptions.refuseOtherChanges(spec);
-            ClusterOptions.refuse(spec, "a slot cannot change its owner without its keys: use clockwise move", "--apply");
+            ClusterOptions.refuse(
+                    spec, "a slot cannot change its owner without its keys: use clockwise move", "--apply");
         }
         NamedTopology before = before();
         NamedTopology after = after(before);
@@ -175,13 +175,10 @@ public final class PlanCommand implements Callable<Integer> {
                 && (!report.flows().isEmpty()
                         || report.changesCopies()
                         || report.changes().ofAddressesOnly())
-<<<<<<< HEAD
-                && after.nodes().stream()
-                        .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*"))) {
-=======
-                && (isCluster() || after.nodes().stream()
-                        .anyMatch(node -> String.valueOf(node.address()).matches("(?i)rediss?://.*")))) {
->>>>>>> e99b7de7 (wip)
+                && (isCluster()
+                        || after.nodes().stream()
+                                .anyMatch(node ->
+                                        String.valueOf(node.address()).matches("(?i)rediss?(-sentinel)?://.*")))) {
             terminal.printEvenUnread(() -> terminal.line(
                     Styled.dim("To make this change under traffic and take the keys along, use clockwise move.")));
         }
@@ -335,7 +332,8 @@ public final class PlanCommand implements Callable<Integer> {
         if (documents.isEmpty() && isCluster()) {
             WeightChange change = edit.ofCluster();
             change.servers().stream()
-                    .filter(server -> !change.added().containsKey(server) && before.topology().node(server).isEmpty())
+                    .filter(server -> !change.added().containsKey(server)
+                            && before.topology().node(server).isEmpty())
                     .forEach(server -> terminal.report("note: " + server + " is no primary of the cluster"));
             return new NamedTopology(before.name(), before.revision().then(change.applyTo(before.topology())));
         }

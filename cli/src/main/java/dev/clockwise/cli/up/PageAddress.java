@@ -16,7 +16,9 @@ final class PageAddress {
     /** Prints the address, if an admin serves the page. */
     static void report(Terminal terminal, @Nullable Admin admin, boolean open) {
         if (admin != null) {
-            terminal.line(admin.opensLesson() ? "see why keys barely move: " : "see your fleet: ", Styled.bold(admin.pageUrl()));
+            terminal.line(
+                    admin.opensLesson() ? "see why keys barely move: " : "see your fleet: ",
+                    Styled.bold(admin.pageUrl()));
             terminal.out().flush();
             if (open) {
                 open(terminal, admin.pageUrl());

@@ -1,10 +1,11 @@
 package dev.clockwise.inspect;
 
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /**
  * How far a mover has come. It is the name of one of its connections, so {@code CLIENT LIST} shows it, and it goes when the mover
  * goes.
@@ -18,7 +19,8 @@ public record MoveReport(String step, long done, long total, List<Slots> flows) 
 
     private static final String PREFIX = "clockwise:progress:";
     private static final int MOST_FLOWS = 32;
-    private static final Pattern NAME = Pattern.compile(" name=" + PREFIX + "([a-z_]{1,20}),(\\d{1,18}),(\\d{1,18})(\\S*)");
+    private static final Pattern NAME =
+            Pattern.compile(" name=" + PREFIX + "([a-z_]{1,20}),(\\d{1,18}),(\\d{1,18})(\\S*)");
     private static final Pattern FLOW = Pattern.compile(";([^;>]{1,300})>([^;>=]{1,300})=(\\d{1,5})");
 
     /** So many slots go from one server to another. */
@@ -35,7 +37,8 @@ public record MoveReport(String step, long done, long total, List<Slots> flows) 
                 .limit(MOST_FLOWS)
                 .map(flow -> new Slots(flow.group(1), flow.group(2), Integer.parseInt(flow.group(3))))
                 .toList();
-        return Optional.of(new MoveReport(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3)), flows));
+        return Optional.of(
+                new MoveReport(name.group(1), Long.parseLong(name.group(2)), Long.parseLong(name.group(3)), flows));
     }
 
     String name() {

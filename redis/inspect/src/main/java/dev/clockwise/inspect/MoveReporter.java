@@ -1,16 +1,17 @@
 package dev.clockwise.inspect;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.Probes;
+import dev.clockwise.router.node.NodeOptions;
 import java.util.HashMap;
 import java.util.List;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.inspect.client.Probes;
-import dev.clockwise.Topology;
-import dev.clockwise.Node;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
 /** Shows a mover's {@link MoveReport} at a few nodes, for the page of the routers. A failure is ignored. Thread-safe. */
 public final class MoveReporter implements AutoCloseable {
 
@@ -27,8 +28,12 @@ public final class MoveReporter implements AutoCloseable {
     /** For a move between these topologies. */
     public MoveReporter(List<Topology> topologies, NodeOptions options) {
         probes = new Probes(options);
-        nodes = topologies.stream().flatMap(each -> nodesOf(each).stream()).distinct().toList();
-        Future<?> unused = probes.loop().scheduleWithFixedDelay(this::send, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        nodes = topologies.stream()
+                .flatMap(each -> nodesOf(each).stream())
+                .distinct()
+                .toList();
+        Future<?> unused =
+                probes.loop().scheduleWithFixedDelay(this::send, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** The nodes of a topology at which reports are shown. */

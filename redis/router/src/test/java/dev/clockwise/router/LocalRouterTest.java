@@ -57,7 +57,7 @@ class LocalRouterTest {
     private Path write(String placement, int nodes, int epoch) throws IOException {
         String list = IntStream.range(0, nodes)
                 .mapToObj(i -> "{ id: n" + i + ", address: 'redis://127.0.0.1:"
-                        + servers.get(i).port() + "'"  + " }")
+                        + servers.get(i).port() + "'" + " }")
                 .collect(Collectors.joining(", "));
         return Files.writeString(
                 folder.resolve("t.yaml"),

@@ -44,7 +44,7 @@ public final class RedisListener implements AutoCloseable {
     private final OldValueWatch oldValues;
     private final RouterPresence presence;
     private final TopologySource source;
-private final RedisRouter router;
+    private final RedisRouter router;
     private final HotKeys hotKeys;
     private final HotKeyOptions hotKeyOptions;
     private final String cluster;
@@ -55,14 +55,19 @@ private final RedisRouter router;
     private volatile boolean draining;
 
     private RedisListener(
-            Threads threads, boolean ownsThreads, TopologySource source, RedisRouter router, HotKeys hotKeys, RedisListenerOptions options)
+            Threads threads,
+            boolean ownsThreads,
+            TopologySource source,
+            RedisRouter router,
+            HotKeys hotKeys,
+            RedisListenerOptions options)
             throws IOException {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
         oldValues = OldValueWatch.of(router.fleet());
         presence = new RouterPresence(router.fleet(), options.standInLife());
         this.source = source;
-this.router = router;
+        this.router = router;
         this.hotKeys = hotKeys;
         hotKeyOptions = options.hotKeys();
         cluster = options.cluster();

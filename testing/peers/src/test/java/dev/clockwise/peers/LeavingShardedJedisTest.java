@@ -1,17 +1,19 @@
 package dev.clockwise.peers;
 
-import redis.clients.jedis.ShardedJedis;
-import redis.clients.jedis.JedisShardInfo;
-import redis.clients.jedis.JedisPool;
-import redis.clients.jedis.Jedis;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.router.LocalRouter;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.LocalRouter;
+import dev.clockwise.testkit.RedisServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisPool;
+import redis.clients.jedis.JedisShardInfo;
+import redis.clients.jedis.ShardedJedis;
+
 /** The topology of docs/embedding.md, on servers of the test. */
 class LeavingShardedJedisTest {
 
@@ -19,12 +21,19 @@ class LeavingShardedJedisTest {
     @SuppressWarnings("deprecation") // that is why people leave it
     void noKeyMoves(@TempDir Path folder) throws Exception {
         String manual = Files.readString(Path.of("../../docs/embedding.md"));
-        try (RedisServer first = RedisServer.start(); RedisServer second = RedisServer.start()) {
-            Path topology = Files.writeString(folder.resolve("topology.yaml"), manual.replaceFirst("(?s).*```yaml\n(.*?)```.*", "$1")
-                    .replace("10.0.0.1:6379", "127.0.0.1:" + first.port())
-                    .replace("10.0.0.2:6379", "127.0.0.1:" + second.port()));
-            assertThat(Files.readString(topology).lines().filter(line -> line.contains("address"))).hasSize(2).allMatch(line -> line.contains("//127.0.0.1:"));
-            try (ShardedJedis sharded = new ShardedJedis(List.of(new JedisShardInfo("127.0.0.1", first.port()), new JedisShardInfo("127.0.0.1", second.port())));
+        try (RedisServer first = RedisServer.start();
+                RedisServer second = RedisServer.start()) {
+            Path topology = Files.writeString(
+                    folder.resolve("topology.yaml"),
+                    manual.replaceFirst("(?s).*```yaml\n(.*?)```.*", "$1")
+                            .replace("10.0.0.1:6379", "127.0.0.1:" + first.port())
+                            .replace("10.0.0.2:6379", "127.0.0.1:" + second.port()));
+            assertThat(Files.readString(topology).lines().filter(line -> line.contains("address")))
+                    .hasSize(2)
+                    .allMatch(line -> line.contains("//127.0.0.1:"));
+            try (ShardedJedis sharded = new ShardedJedis(List.of(
+                            new JedisShardInfo("127.0.0.1", first.port()),
+                            new JedisShardInfo("127.0.0.1", second.port())));
                     LocalRouter router = LocalRouter.start(topology.toString());
                     JedisPool pool = new JedisPool(router.uri());
                     Jedis jedis = pool.getResource()) {

@@ -1,24 +1,25 @@
 package dev.clockwise.inspect.client;
 
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.wire.resp.Value;
+import io.netty.channel.EventLoop;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.Set;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Collection;
-import dev.clockwise.wire.resp.Value;
-import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.InternalCommand;
-import dev.clockwise.router.node.Handshake;
-import io.netty.channel.EventLoop;
-import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.Dialer;
-import dev.clockwise.Node;
+
 /**
  * Connections for commands about servers, not about their keys. They have no name and obey no fence, and they use a thread of
  * their own. A connection that has broken is opened again by its next command. Thread-safe.

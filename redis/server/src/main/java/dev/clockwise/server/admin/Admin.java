@@ -53,9 +53,9 @@ public final class Admin implements AutoCloseable {
     private static final int RUNS = 8;
 
     /** So many changes may wait to be planned. A plan can take long, so they have their own lane. */
-private static final int PLANS = 4;
+    private static final int PLANS = 4;
 
-/** The only path that takes a POST. */
+    /** The only path that takes a POST. */
     private static final String RUN = "/page/run";
 
     /** Probes need no token, so they answer with a status and nothing else. */
@@ -75,8 +75,8 @@ private static final int PLANS = 4;
     private final ScheduledExecutorService looks =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-admin-files", true));
     private final RouterMetrics metrics;
-private final FleetPage fleet;
-private final boolean lessonFirst;
+    private final FleetPage fleet;
+    private final boolean lessonFirst;
     private final String scheme;
 
     private Admin(AdminOptions options, Served served, boolean mayStartRedis) throws IOException {
@@ -85,12 +85,12 @@ private final boolean lessonFirst;
         gate = new Gate(options.token());
         metrics = new RouterMetrics(served);
         fleet = new FleetPage(served);
-lessonFirst = mayStartRedis;
-addOperators(served);
+        lessonFirst = mayStartRedis;
+        addOperators(served);
         addPage(served, options.token() != null, mayStartRedis);
         listener = new HttpListener(options, connections, this::serve);
         ScheduledFuture<?> unusedTicks = looks.scheduleAtFixedRate(fleet::tick, 1, 1, SECONDS);
-if (tls != null) {
+        if (tls != null) {
             ScheduledFuture<?> unusedLooks = looks.scheduleWithFixedDelay(
                     tls::refresh, TlsFiles.SECONDS_BETWEEN_LOOKS, TlsFiles.SECONDS_BETWEEN_LOOKS, SECONDS);
         }
@@ -115,8 +115,10 @@ if (tls != null) {
     }
 
     private void addPage(Served served, boolean token, boolean mayStartRedis) {
-        Answer lesson = Answer.text(PageFiles.type("index.html"), PageFiles.index(token, mayStartRedis)).withGzip();
-        Answer view = Answer.text(PageFiles.type("index.html"), PageFiles.fleet(token)).withGzip();
+        Answer lesson = Answer.text(PageFiles.type("index.html"), PageFiles.index(token, mayStartRedis))
+                .withGzip();
+        Answer view = Answer.text(PageFiles.type("index.html"), PageFiles.fleet(token))
+                .withGzip();
         files.put("/", mayStartRedis ? lesson : view);
         files.put("/lesson", lesson);
         files.put("/fleet", view);
@@ -147,7 +149,10 @@ if (tls != null) {
                 pages.put(path, lane.of(query -> page.answer(query).withGzip())));
         pages.put("/page/fleet", lane.of(query -> fleet.answer(query).withGzip()));
         Page whatIf = new WhatIfPage(served, mayStartRedis);
-        pages.put("/page/whatif", new Lane(1, Math.min(PLANS, connections / 8 + 1)).of(query -> whatIf.answer(query).withGzip()));
+        pages.put(
+                "/page/whatif",
+                new Lane(1, Math.min(PLANS, connections / 8 + 1))
+                        .of(query -> whatIf.answer(query).withGzip()));
         if (mayStartRedis) {
             pages.put(
                     RUN,
@@ -285,6 +290,6 @@ if (tls != null) {
         listener.close();
         var unusedLooks = looks.shutdownNow();
         fleet.close();
-lessonRedis.close();
+        lessonRedis.close();
     }
 }

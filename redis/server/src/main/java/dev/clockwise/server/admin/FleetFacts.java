@@ -1,12 +1,13 @@
 package dev.clockwise.server.admin;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.List;
-import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.Node;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.RoutingTable;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * How a cluster stands at one moment.
  *
@@ -83,11 +84,18 @@ record FleetFacts(
         List<Row> others = rows.stream().filter(row -> !row.isOutOfSync()).toList();
         if (replica != null && replica.member().missing().word().equals("hinted")) {
             return others.stream()
-                    .mapToLong(row -> row.facts().replica() == null ? 0 : row.facts().replica().hints())
+                    .mapToLong(row -> row.facts().replica() == null
+                            ? 0
+                            : row.facts().replica().hints())
                     .sum();
         }
-        double share = others.stream().filter(row -> row.size() != null).mapToDouble(Row::share).sum();
-        long held = others.stream().mapToLong(row -> row.size() == null ? 0 : row.size().keys()).sum();
+        double share = others.stream()
+                .filter(row -> row.size() != null)
+                .mapToDouble(Row::share)
+                .sum();
+        long held = others.stream()
+                .mapToLong(row -> row.size() == null ? 0 : row.size().keys())
+                .sum();
         return share == 0 ? 0 : Math.round(held / share * refilled.share());
     }
 }

@@ -1,27 +1,28 @@
 package dev.clockwise.server.admin;
 
-import dev.clockwise.router.fleet.NodeState;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.Objects;
-import java.util.Map;
-import java.util.Locale;
-import java.util.List;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.util.Collections;
-import java.util.ArrayList;
-import java.time.Instant;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.HistoryEntry;
-import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.server.hot.HotKeyOptions;
-import dev.clockwise.inspect.Routers;
-import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.server.admin.FleetFacts.Row;
-import dev.clockwise.Placement;
 import dev.clockwise.Balance;
+import dev.clockwise.Placement;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.inspect.Routers;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.admin.FleetFacts.Row;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Wording;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /** All that the fleet view shows of one cluster. The answer is bounded, and takes no time from an event loop. */
 final class FleetPage implements Page, AutoCloseable {
 
@@ -83,7 +84,8 @@ final class FleetPage implements Page, AutoCloseable {
         watch.probe.refresh(table, nodes);
         Balance balance = cluster.shares().of(table);
         Map<String, Double> shares = new HashMap<>();
-        balance.nodes().forEach(each -> shares.put(each.node().id(), each.share().toDouble()));
+        balance.nodes()
+                .forEach(each -> shares.put(each.node().id(), each.share().toDouble()));
         Optional<MoveReport> report = watch.probe.move();
         FleetFacts fleet = new FleetFacts(
                 cluster,
@@ -101,9 +103,16 @@ final class FleetPage implements Page, AutoCloseable {
                 KeyFacts.of(cluster, MOST_KEYS));
         return Answer.json(200, json -> {
             json.text("cluster", cluster.name())
-                    .array("clusters", served.clusters(), each -> json.object(() -> json.text("name", each.name())
-                            .number("down", down(each))))
-                    .text("engine", table.isCluster() ? "cluster" : table.revision().storedReplicas() > 1 ? "replicated" : "plain")
+                    .array(
+                            "clusters",
+                            served.clusters(),
+                            each -> json.object(
+                                    () -> json.text("name", each.name()).number("down", down(each))))
+                    .text(
+                            "engine",
+                            table.isCluster()
+                                    ? "cluster"
+                                    : table.revision().storedReplicas() > 1 ? "replicated" : "plain")
                     .number("port", cluster.port())
                     .number("version", table.version())
                     .text("method", balance.method().toString())
@@ -118,7 +127,9 @@ final class FleetPage implements Page, AutoCloseable {
     }
 
     private static long down(ServedCluster cluster) {
-        return cluster.fleet().statuses().stream().filter(status -> status.state() == NodeState.DOWN).count();
+        return cluster.fleet().statuses().stream()
+                .filter(status -> status.state() == NodeState.DOWN)
+                .count();
     }
 
     private static void write(Json json, Headline headline) {
@@ -126,7 +137,9 @@ final class FleetPage implements Page, AutoCloseable {
                 .text("kind", headline.kind())
                 .text("title", headline.title())
                 .text("text", headline.text())
-                .text("since", headline.since() == null ? null : headline.since().toString())
+                .text(
+                        "since",
+                        headline.since() == null ? null : headline.since().toString())
                 .text("command", headline.command());
     }
 
@@ -141,26 +154,37 @@ final class FleetPage implements Page, AutoCloseable {
                 .limit(MOST_NODES)
                 .toList();
         int[] place = {0};
-        json.number("nodeCount", fleet.rows().size()).array("nodes", listed, row -> json.object(() -> {
-            NodeHistory.Figures figures = row.figures();
-            ReplicaFacts replica = row.facts().replica();
-            FleetProbe.Size size = row.size();
-            json.text("id", row.node().id())
-                    .weight("weight", row.node().weight())
-                    .text("state", row.facts().word())
-                    .text("sync", replica == null ? null : replica.member().state().word())
-                    .text("cause", Wording.cut(row.facts().cause(), LONGEST_TEXT))
-                    .number("trouble", FleetFacts.trouble(row, all))
-                    .number("share", row.share())
-                    .number("commandsPerSecond", Math.round(figures.rate()))
-                    .number("errorsPerSecond", Math.ceil(10 * figures.errorRate()) / 10)
-                    .count("keys", size == null ? null : size.keys())
-                    .count("bytes", size == null ? null : size.bytes())
-                    .count("limit", size == null || size.limit() == 0 ? null : size.limit())
-                    .array("history", place[0]++ < MOST_HISTORIES ? figures.history() : List.<Long>of(), json::number);
-            maybe(json, "times", FleetFacts.times(row, all));
-            maybe(json, "p99Millis", figures.p99Millis());
-        }));
+        json.number("nodeCount", fleet.rows().size())
+                .array(
+                        "nodes",
+                        listed,
+                        row -> json.object(() -> {
+                            NodeHistory.Figures figures = row.figures();
+                            ReplicaFacts replica = row.facts().replica();
+                            FleetProbe.Size size = row.size();
+                            json.text("id", row.node().id())
+                                    .weight("weight", row.node().weight())
+                                    .text("state", row.facts().word())
+                                    .text(
+                                            "sync",
+                                            replica == null
+                                                    ? null
+                                                    : replica.member().state().word())
+                                    .text("cause", Wording.cut(row.facts().cause(), LONGEST_TEXT))
+                                    .number("trouble", FleetFacts.trouble(row, all))
+                                    .number("share", row.share())
+                                    .number("commandsPerSecond", Math.round(figures.rate()))
+                                    .number("errorsPerSecond", Math.ceil(10 * figures.errorRate()) / 10)
+                                    .count("keys", size == null ? null : size.keys())
+                                    .count("bytes", size == null ? null : size.bytes())
+                                    .count("limit", size == null || size.limit() == 0 ? null : size.limit())
+                                    .array(
+                                            "history",
+                                            place[0]++ < MOST_HISTORIES ? figures.history() : List.<Long>of(),
+                                            json::number);
+                            maybe(json, "times", FleetFacts.times(row, all));
+                            maybe(json, "p99Millis", figures.p99Millis());
+                        }));
     }
 
     private static void maybe(Json json, String name, @Nullable Double number) {
@@ -190,7 +214,9 @@ final class FleetPage implements Page, AutoCloseable {
                 "refills",
                 fleet.rows().stream().filter(Row::isRefilled).limit(MOST_KEYS).toList(),
                 row -> json.object(() -> json.text("node", row.node().id())
-                        .number("done", Objects.requireNonNull(row.facts().replica()).refilled())
+                        .number(
+                                "done",
+                                Objects.requireNonNull(row.facts().replica()).refilled())
                         .number("total", fleet.expectedKeys(row))));
     }
 
@@ -200,31 +226,39 @@ final class FleetPage implements Page, AutoCloseable {
         json.flag("detect", options.detect())
                 .array(
                         "keys",
-                        fleet.keys().stream().filter(key -> key.load().hotFor() != null).toList(),
-                        key -> json.object(() -> HotPage.write(json, key, options.names() == HotKeyOptions.Names.SHOWN, now)));
+                        fleet.keys().stream()
+                                .filter(key -> key.load().hotFor() != null)
+                                .toList(),
+                        key -> json.object(
+                                () -> HotPage.write(json, key, options.names() == HotKeyOptions.Names.SHOWN, now)));
     }
 
     /** Each router of a Redis Cluster counts versions by itself, so they cannot be compared. */
     private static void routers(Json json, FleetFacts fleet, List<Routers.Seen> routers) {
         boolean compared = !fleet.table().isCluster();
         String own = fleet.cluster().fleet().options().nodes().name();
-        json.array("routers", routers.stream().limit(MOST_ROUTERS).toList(), router -> json.object(() -> json.text(
-                        "name", Wording.cut(router.name(), LONGEST_TEXT))
-                .text("host", router.host())
-                .flag("own", router.name().equals(own))
-                .count("version", compared ? router.version() : null)
-                .text("state", compared ? word(router.state()) : null)));
+        json.array(
+                "routers",
+                routers.stream().limit(MOST_ROUTERS).toList(),
+                router -> json.object(() -> json.text("name", Wording.cut(router.name(), LONGEST_TEXT))
+                        .text("host", router.host())
+                        .flag("own", router.name().equals(own))
+                        .count("version", compared ? router.version() : null)
+                        .text("state", compared ? word(router.state()) : null)));
     }
 
     private static void history(Json json, List<HistoryEntry> entries) {
         List<HistoryEntry> newestFirst = new ArrayList<>(entries);
         Collections.reverse(newestFirst);
-        json.array("history", newestFirst, entry -> json.object(() -> json.number("version", entry.version())
-                .text("when", entry.when().map(Instant::toString).orElse(null))
-                .text("who", Wording.cut(Wording.plain(entry.who()), LONGEST_TEXT))
-                .text("command", Wording.cut(Wording.plain(entry.command()), LONGEST_TEXT))
-                .text("state", entry.revision().state().word())
-                .number("nodes", entry.revision().topology().nodes().size())));
+        json.array(
+                "history",
+                newestFirst,
+                entry -> json.object(() -> json.number("version", entry.version())
+                        .text("when", entry.when().map(Instant::toString).orElse(null))
+                        .text("who", Wording.cut(Wording.plain(entry.who()), LONGEST_TEXT))
+                        .text("command", Wording.cut(Wording.plain(entry.command()), LONGEST_TEXT))
+                        .text("state", entry.revision().state().word())
+                        .number("nodes", entry.revision().topology().nodes().size())));
     }
 
     @Override

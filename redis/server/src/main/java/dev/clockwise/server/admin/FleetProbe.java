@@ -1,27 +1,28 @@
 package dev.clockwise.server.admin;
 
-import java.util.stream.Collectors;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
+import dev.clockwise.Node;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.inspect.MoveReporter;
+import dev.clockwise.inspect.Routers;
+import dev.clockwise.inspect.client.Probes;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.wire.resp.Value;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import dev.clockwise.wire.resp.Value;
-import dev.clockwise.topology.HistoryEntry;
-import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.fence.ReservedKeys;
-import dev.clockwise.inspect.client.Probes;
-import dev.clockwise.inspect.Routers;
-import dev.clockwise.inspect.MoveReporter;
-import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.Node;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What the page must ask the nodes and the store for. It asks only while a page is open, on threads of its own, and never waits:
  * a page gets the last answers. Thread-safe.
@@ -68,7 +69,8 @@ final class FleetProbe implements AutoCloseable {
         boolean first = probes == null;
         Probes open = probes == null ? new Probes(cluster.fleet().options().nodes()) : probes;
         probes = open;
-        List<Node> up = nodes.stream().filter(NodeFacts::isUp).map(NodeFacts::node).toList();
+        List<Node> up =
+                nodes.stream().filter(NodeFacts::isUp).map(NodeFacts::node).toList();
         if (first || now - sizedAt > SIZES_NANOS) {
             sizedAt = now;
             open.keepOnly(up);
@@ -84,7 +86,8 @@ final class FleetProbe implements AutoCloseable {
         if (reading.isDone() && (historyOf != table.version() || reading.isCompletedExceptionally())) {
             historyOf = table.version();
             reading = CompletableFuture.runAsync(
-                    () -> history = cluster.source().history(Math.max(0, table.version() - HISTORY + 1), table.version()),
+                    () -> history =
+                            cluster.source().history(Math.max(0, table.version() - HISTORY + 1), table.version()),
                     FleetProbe::inThread);
         }
     }
@@ -101,11 +104,13 @@ final class FleetProbe implements AutoCloseable {
         }
         CompletableFuture<Long> reserved = table.isCluster()
                 ? CompletableFuture.completedFuture(0L)
-                : open.ask(node, RESERVED).thenApply(reply -> reply instanceof Value.Number found ? found.number() : 0L);
+                : open.ask(node, RESERVED)
+                        .thenApply(reply -> reply instanceof Value.Number found ? found.number() : 0L);
         CompletableFuture<?> unused = open.ask(node, "INFO", "keyspace")
                 .thenCombine(reserved, (info, own) -> Math.max(0, number(KEYS, info) - own))
                 .thenCombine(
-                        open.ask(node, "INFO", "memory"), (keys, info) -> new Size(keys, number(USED, info), number(LIMIT, info)))
+                        open.ask(node, "INFO", "memory"),
+                        (keys, info) -> new Size(keys, number(USED, info), number(LIMIT, info)))
                 .whenComplete((size, problem) -> {
                     sizes.compute(node.id(), (id, old) -> size);
                     asked.remove(node.id());

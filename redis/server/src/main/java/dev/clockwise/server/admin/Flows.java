@@ -1,14 +1,13 @@
 package dev.clockwise.server.admin;
 
-import java.util.ArrayList;
-import java.util.List;
-import dev.clockwise.topology.json.Json;
-import dev.clockwise.router.cluster.ClusterView;
-import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.Placement;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
-import dev.clockwise.Flow;
+import dev.clockwise.Placement;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.topology.json.Json;
+import java.util.List;
+
 /**
  * Which share of the keys goes from which node to which. Immutable.
  *
@@ -31,7 +30,8 @@ record Flows(double moved, Method method, List<Part> parts) {
                 movement.method(),
                 movement.flows().stream()
                         .limit(MOST)
-                        .map(flow -> new Part(flow.from().id(), flow.to().id(), flow.share().toDouble()))
+                        .map(flow -> new Part(
+                                flow.from().id(), flow.to().id(), flow.share().toDouble()))
                         .toList());
     }
 
@@ -47,8 +47,11 @@ record Flows(double moved, Method method, List<Part> parts) {
     void write(Json json) {
         json.number("moved", moved)
                 .text("method", method.toString())
-                .array("flows", parts, part -> json.object(() -> json.text("from", part.from())
-                        .text("to", part.to())
-                        .number("share", part.share())));
+                .array(
+                        "flows",
+                        parts,
+                        part -> json.object(() -> json.text("from", part.from())
+                                .text("to", part.to())
+                                .number("share", part.share())));
     }
 }

@@ -1,21 +1,22 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.server.hot.KeyLoad;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Comparator;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.List;
-import java.time.Instant;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.server.admin.FleetFacts.Row;
+import dev.clockwise.server.hot.KeyLoad;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.text.Wording;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One thing that an operator should know about a cluster, in words.
  *
@@ -23,7 +24,13 @@ import dev.clockwise.server.admin.FleetFacts.Row;
  * @param since when it began; null if that is unknown
  * @param command what helps; empty if no command does
  */
-record Headline(Level level, String kind, String title, String text, @Nullable Instant since, String command) {
+record Headline(
+        Level level,
+        String kind,
+        String title,
+        String text,
+        @Nullable Instant since,
+        String command) {
 
     private static final int LONGEST_ID = 28;
 
@@ -40,7 +47,13 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
     /** All that holds, the most urgent first. There is at least one. */
     static List<Headline> of(FleetFacts fleet) {
         List<Headline> all = Stream.of(
-                        stuck(fleet), down(fleet), store(fleet), outOfSync(fleet), move(fleet), suspect(fleet), hot(fleet))
+                        stuck(fleet),
+                        down(fleet),
+                        store(fleet),
+                        outOfSync(fleet),
+                        move(fleet),
+                        suspect(fleet),
+                        hot(fleet))
                 .flatMap(Optional::stream)
                 .sorted(Comparator.comparing(Headline::level))
                 .toList();
@@ -49,12 +62,17 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
 
     /** A verb with the option that names the cluster's topology. */
     static String command(ServedCluster cluster, String verb) {
-        String name = cluster.source() instanceof FixedTopologySource ? "TOPOLOGY" : cluster.source().name();
+        String name = cluster.source() instanceof FixedTopologySource
+                ? "TOPOLOGY"
+                : cluster.source().name();
         return "clockwise " + verb + " -t " + Wording.shell(name);
     }
 
     private static List<Row> rows(FleetFacts fleet, Predicate<Row> which) {
-        return fleet.rows().stream().filter(row -> row.node().isActive()).filter(which).toList();
+        return fleet.rows().stream()
+                .filter(row -> row.node().isActive())
+                .filter(which)
+                .toList();
     }
 
     private static String id(Row row) {
@@ -98,9 +116,13 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
     private static Optional<Headline> down(FleetFacts fleet) {
         List<Row> down = rows(fleet, Row::isDown);
         if (down.isEmpty()) {
-            return fleet.unavailable() == 0 ? Optional.empty() : Optional.of(lost(fleet, "No copy is in sync", "", null));
+            return fleet.unavailable() == 0
+                    ? Optional.empty()
+                    : Optional.of(lost(fleet, "No copy is in sync", "", null));
         }
-        Row first = down.stream().min(Comparator.comparing(row -> row.figures().since())).orElseThrow();
+        Row first = down.stream()
+                .min(Comparator.comparing(row -> row.figures().since()))
+                .orElseThrow();
         String who = who(down, "is down", "are down");
         Instant since = first.figures().since();
         String share = Wording.percent(down.stream().mapToDouble(Row::share).sum());
@@ -114,7 +136,9 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
                     "down",
                     who + ". Replicas serve.",
                     cause(first) + "They stand in for " + share + " of the keys. "
-                            + (problem == null ? "Start it again, and it is refilled. Or replace it." : "Writes may fail: " + problem + "."),
+                            + (problem == null
+                                    ? "Start it again, and it is refilled. Or replace it."
+                                    : "Writes may fail: " + problem + "."),
                     since,
                     command(fleet.cluster(), "move") + " --replace " + newAddress(first)));
         }
@@ -133,7 +157,8 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
                     Level.FAILING,
                     "down",
                     title,
-                    cause(first) + "The cluster promotes its replica after cluster-node-timeout. Without one, start it again.",
+                    cause(first)
+                            + "The cluster promotes its replica after cluster-node-timeout. Without one, start it again.",
                     since,
                     command(fleet.cluster(), "check")));
         }
@@ -143,7 +168,8 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
                                 Level.FAILING,
                                 "down",
                                 title,
-                                cause(first) + "Its Sentinels should promote a replica. If they do not, see their logs.",
+                                cause(first)
+                                        + "Its Sentinels should promote a replica. If they do not, see their logs.",
                                 since,
                                 "")
                         : new Headline(
@@ -186,7 +212,8 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
                 Level.WARNING,
                 "store",
                 title,
-                "Version " + fleet.table().version() + " is still served, but no change can follow. " + Wording.cut(why, 160),
+                "Version " + fleet.table().version() + " is still served, but no change can follow. "
+                        + Wording.cut(why, 160),
                 null,
                 command(fleet.cluster(), fleet.table().isCluster() ? "check" : "topology show")));
     }
@@ -205,7 +232,9 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
                                 "out-of-sync",
                                 who(behind, "is out of sync.", "are out of sync."),
                                 "Its keys have one copy less. "
-                                        + (problem == null ? "It is refilled when every router reaches it." : "It cannot return: " + problem + "."),
+                                        + (problem == null
+                                                ? "It is refilled when every router reaches it."
+                                                : "It cannot return: " + problem + "."),
                                 null,
                                 command(fleet.cluster(), "topology routers"))
                         : new Headline(
@@ -230,12 +259,16 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
                 ? "The cluster serves each slot while it moves."
                 : fleet.table().isMoving()
                         ? "The old owners serve until the switch."
-                        : step.equals("remove") ? "All keys are served by their owners. Leftover copies are being deleted." : "All keys are served.";
+                        : step.equals("remove")
+                                ? "All keys are served by their owners. Leftover copies are being deleted."
+                                : "All keys are served.";
         return Optional.of(new Headline(
                 Level.WORKING,
                 "move",
                 title,
-                fleet.report().isPresent() ? text : text + " No mover reports its progress. If it has died, run it again or cancel.",
+                fleet.report().isPresent()
+                        ? text
+                        : text + " No mover reports its progress. If it has died, run it again or cancel.",
                 null,
                 fleet.report().isPresent() ? "" : command(fleet.cluster(), "move") + " --cancel"));
     }
@@ -248,7 +281,8 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
                         Level.WARNING,
                         "suspect",
                         who(suspects, "has failed a check.", "have failed a check."),
-                        cause(first) + "It counts as down after " + fleet.cluster().fleet().options().checks().bad() + " in a row.",
+                        cause(first) + "It counts as down after "
+                                + fleet.cluster().fleet().options().checks().bad() + " in a row.",
                         first.figures().since(),
                         ""));
     }
@@ -272,7 +306,7 @@ record Headline(Level level, String kind, String title, String text, @Nullable I
     private static Headline well(FleetFacts fleet) {
         int nodes = fleet.table().active().size();
         int replicas = fleet.table().revision().storedReplicas();
-        
+
         return new Headline(
                 Level.WELL,
                 "well",

@@ -1,10 +1,10 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.RendezvousRule;
-import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.server.page.Lesson;
 import dev.clockwise.server.page.LessonRedis;
 import java.io.IOException;
@@ -42,7 +42,8 @@ final class LessonPages {
             case "lesson" -> Lesson.rule(points(query));
             case "rendezvous" -> RendezvousRule.NATIVE;
             case "jump" -> JumpRule.NATIVE;
-            default -> throw new BadQueryException("placement must be lesson, rendezvous or jump (was \"" + type + "\")");
+            default ->
+                throw new BadQueryException("placement must be lesson, rendezvous or jump (was \"" + type + "\")");
         };
         return Answer.json(200, json -> Lesson.owners(json, rule, nodes(query, "nodes"), nodesAfter(query)));
     }

@@ -1,12 +1,12 @@
 package dev.clockwise.server.admin;
 
-import java.util.Arrays;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeMeter.Outcome;
 import dev.clockwise.wire.command.CommandKind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.SortedMap;

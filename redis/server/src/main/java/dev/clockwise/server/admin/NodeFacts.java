@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param replica how current its data is; null unless it is an active node of a replicated topology
  */
 record NodeFacts(
-        NodeStatus status, boolean isUp, List<ConnectionStatus> connections,
+        NodeStatus status,
+        boolean isUp,
+        List<ConnectionStatus> connections,
         @Nullable ReplicaFacts replica) {
 
     /** The nodes of a router, in the order of their ids. */
@@ -44,7 +46,10 @@ record NodeFacts(
         }
         return cluster.fleet().statuses().stream()
                 .map(status -> new NodeFacts(
-                        status, byNode.getOrDefault(status.node().id(), List.of()).stream().anyMatch(ConnectionStatus::isReady), byNode.getOrDefault(status.node().id(), List.of()),
+                        status,
+                        byNode.getOrDefault(status.node().id(), List.of()).stream()
+                                .anyMatch(ConnectionStatus::isReady),
+                        byNode.getOrDefault(status.node().id(), List.of()),
                         ReplicaFacts.of(status.node(), table, cluster.router().replication())))
                 .toList();
     }
@@ -63,8 +68,6 @@ record NodeFacts(
     Node node() {
         return status.node();
     }
-
-    
 
     /** Whether it should hold copies, and is not in sync or cannot be reached. */
     boolean isLostCopy() {

@@ -1,20 +1,20 @@
 package dev.clockwise.server.admin;
 
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import dev.clockwise.router.node.NodeMeter;
-import dev.clockwise.router.fleet.NodeStatus;
-import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.NodeStatus;
+import dev.clockwise.router.node.NodeMeter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** What one router's counters of each node have done lately. It only reads counters. Thread-safe. */
 final class NodeHistory {
 
@@ -33,7 +33,12 @@ final class NodeHistory {
      * @param since when it last began or ceased to be up
      */
     record Figures(
-            long commands, double rate, double errorRate, @Nullable Double p99Millis, List<Long> history, Instant since) {}
+            long commands,
+            double rate,
+            double errorRate,
+            @Nullable Double p99Millis,
+            List<Long> history,
+            Instant since) {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Sample(long nanos, long commands, long failures, long[] replies) {}
@@ -56,7 +61,8 @@ final class NodeHistory {
     }
 
     synchronized void sample(long nanos) {
-        Map<String, NodeCounts> counts = NodeCounts.of(fleet).stream().collect(Collectors.toMap(NodeCounts::node, each -> each));
+        Map<String, NodeCounts> counts =
+                NodeCounts.of(fleet).stream().collect(Collectors.toMap(NodeCounts::node, each -> each));
         List<NodeStatus> statuses = fleet.statuses();
         Set<String> ids = statuses.stream().map(status -> status.node().id()).collect(Collectors.toSet());
         tracks.keySet().retainAll(ids);
@@ -73,7 +79,8 @@ final class NodeHistory {
             if (point) {
                 track.history.add(Math.round(figures(track).rate()));
             }
-            while (track.samples.size() > (changed ? 1 : WINDOW + 1) || track.samples.getFirst().commands() > sample.commands()) {
+            while (track.samples.size() > (changed ? 1 : WINDOW + 1)
+                    || track.samples.getFirst().commands() > sample.commands()) {
                 track.samples.remove();
             }
             if (track.history.size() > POINTS) {

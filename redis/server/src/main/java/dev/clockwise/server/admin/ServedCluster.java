@@ -1,6 +1,5 @@
 package dev.clockwise.server.admin;
 
-import dev.clockwise.topology.TopologySource;
 import dev.clockwise.inspect.OldValues;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.redis.Clients;
@@ -9,6 +8,7 @@ import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.front.Refusals;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.server.hot.HotKeys;
+import dev.clockwise.topology.TopologySource;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -31,7 +31,8 @@ import java.util.function.Supplier;
 record ServedCluster(
         String name,
         int port,
-        TopologySource source, RedisRouter router,
+        TopologySource source,
+        RedisRouter router,
         Shares shares,
         UnavailableKeys unavailable,
         HotKeys hotKeys,
@@ -46,7 +47,8 @@ record ServedCluster(
         return new ServedCluster(
                 listener.cluster(),
                 listener.address().getPort(),
-                listener.source(), listener.router(),
+                listener.source(),
+                listener.router(),
                 new Shares(),
                 new UnavailableKeys(),
                 listener.hotKeys(),

@@ -1,15 +1,15 @@
 package dev.clockwise.server.admin;
 
-import java.math.BigDecimal;
-import java.util.Objects;
-import dev.clockwise.topology.text.Wording;
-import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.planner.Planner;
-import dev.clockwise.placement.Listing;
 import dev.clockwise.Balance;
+import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.Node;
+import dev.clockwise.placement.Listing;
+import dev.clockwise.planner.Planner;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.text.Wording;
+import java.util.Objects;
+
 /** What one change of the nodes would move, and the command that makes it. It changes nothing. */
 final class WhatIfPage implements Page {
 
@@ -52,43 +52,59 @@ final class WhatIfPage implements Page {
         if (wanted.nodes().stream().noneMatch(Node::isActive)) {
             throw new IllegalArgumentException("no node would own a key: add one first");
         }
-        if (wanted.nodes().size() > MOST_NODES || wanted.rule().footprint(wanted).bytes() > MOST_BYTES) {
+        if (wanted.nodes().size() > MOST_NODES
+                || wanted.rule().footprint(wanted).bytes() > MOST_BYTES) {
             throw new IllegalArgumentException("the page plans at most " + MOST_NODES + " nodes and "
                     + Wording.bytes(MOST_BYTES) + " of placement: use clockwise plan");
         }
-        Placement after = Placement.of(
-                Planner.of(wanted.rule()).map(planner -> planner.plan(before, wanted)).orElse(wanted));
+        Placement after = Placement.of(Planner.of(wanted.rule())
+                .map(planner -> planner.plan(before, wanted))
+                .orElse(wanted));
         Flows flows = Flows.between(table.placement(), after);
         double share = Balance.of(after).nodes().stream()
                 .filter(each -> each.node().id().equals(id))
                 .mapToDouble(each -> each.share().toDouble())
                 .sum();
-        String option = change.equals("remove") || (change.equals("add") && weight.equals("1")) ? id : id + "=" + weight;
+        String option =
+                change.equals("remove") || (change.equals("add") && weight.equals("1")) ? id : id + "=" + weight;
         String address = change.equals("add") && !embedded && !table.isCluster()
                 ? " --address " + Wording.shell(id + "=redis://HOST:PORT")
                 : "";
-        return Answer.json(200, json -> flows.write(json.nothing("problem")
-                .number("version", table.version())
-                .text("node", id)
-                .number("share", share)
-                .text("command", Headline.command(cluster, "move") + " --" + change + (id.startsWith("-") ? "=" : " ") + Wording.shell(option) + address)));
+        return Answer.json(
+                200,
+                json -> flows.write(json.nothing("problem")
+                        .number("version", table.version())
+                        .text("node", id)
+                        .number("share", share)
+                        .text(
+                                "command",
+                                Headline.command(cluster, "move") + " --" + change + (id.startsWith("-") ? "=" : " ")
+                                        + Wording.shell(option) + address)));
     }
 
     private static Topology changed(RoutingTable table, String change, String id, String weight) {
         Topology topology = table.topology();
         if (change.equals("add")) {
-            if (topology.node(id).filter(known -> known.isActive() || !table.isCluster()).isPresent()) {
-                throw new IllegalArgumentException("node " + Wording.quoted(id) + " is in the fleet already: choose another id");
+            if (topology.node(id)
+                    .filter(known -> known.isActive() || !table.isCluster())
+                    .isPresent()) {
+                throw new IllegalArgumentException(
+                        "node " + Wording.quoted(id) + " is in the fleet already: choose another id");
             }
             if (!id.matches(table.isCluster() ? "[^,=\\s]+:[0-9]+" : "[^,=]+")) {
                 throw new IllegalArgumentException(
-                        table.isCluster() ? "write the new node as HOST:PORT" : "give the new node an id without , and =");
+                        table.isCluster()
+                                ? "write the new node as HOST:PORT"
+                                : "give the new node an id without , and =");
             }
             Node joiner = Node.of(id).withWeight(weight);
-            return topology.node(id).isPresent() ? topology.with(joiner) : topology.plus(Listing.joining(joiner, topology));
+            return topology.node(id).isPresent()
+                    ? topology.with(joiner)
+                    : topology.plus(Listing.joining(joiner, topology));
         }
         Node known = topology.node(id)
-                .orElseThrow(() -> new IllegalArgumentException("node " + Wording.quoted(id) + " is not in the fleet: choose one that is"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "node " + Wording.quoted(id) + " is not in the fleet: choose one that is"));
         return change.equals("remove") ? topology.minus(id) : topology.with(known.withWeight(weight));
     }
 }

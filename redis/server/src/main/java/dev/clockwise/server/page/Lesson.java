@@ -1,17 +1,16 @@
 package dev.clockwise.server.page;
 
-import dev.clockwise.PreferenceList;
-import dev.clockwise.placement.Listing;
-import java.util.function.Function;
 import dev.clockwise.Explanation;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Position;
+import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -103,7 +103,8 @@ public final class Lesson {
         List<Node> numbered = IntStream.range(0, nodes.size())
                 .mapToObj(i -> nodes.get(i).withAttribute(Listing.ORDER, Integer.toString(i)))
                 .toList();
-        Placement placement = Placement.of(Topology.of(rule, rule.attributes().contains(Listing.ORDER) ? numbered : nodes));
+        Placement placement =
+                Placement.of(Topology.of(rule, rule.attributes().contains(Listing.ORDER) ? numbered : nodes));
         return IntStream.range(0, DRAWN.length)
                 .mapToObj(i -> placement.owner("user:" + i).id())
                 .collect(Collectors.joining());
@@ -115,7 +116,9 @@ public final class Lesson {
             PreferenceList holders = ring.ownersAt(position, 2);
             return holders.get(holders.size() - 1).id();
         };
-        json.text("keys", Arrays.stream(DRAWN).mapToObj(Position::of).map(replica).collect(Collectors.joining()))
+        json.text(
+                        "keys",
+                        Arrays.stream(DRAWN).mapToObj(Position::of).map(replica).collect(Collectors.joining()))
                 .text("points", points(ring).keySet().stream().map(replica).collect(Collectors.joining()));
     }
 

@@ -31,7 +31,19 @@ public final class PageFiles {
     public static List<String> names() {
         return Stream.concat(
                         STAGE.stream(),
-                        Stream.of("lesson.js", "scenes.js", "cache.js", "changes.js", "fleet.js", "fleet-wheel.js", "fleet-nodes.js", "fleet-panels.js", "fleet.css", "server.js", "page.css", "icon.svg"))
+                        Stream.of(
+                                "lesson.js",
+                                "scenes.js",
+                                "cache.js",
+                                "changes.js",
+                                "fleet.js",
+                                "fleet-wheel.js",
+                                "fleet-nodes.js",
+                                "fleet-panels.js",
+                                "fleet.css",
+                                "server.js",
+                                "page.css",
+                                "icon.svg"))
                 .toList();
     }
 

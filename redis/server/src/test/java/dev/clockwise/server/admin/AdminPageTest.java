@@ -29,8 +29,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What the admin answers to the page, and what the page cannot do to the router. */
 class AdminPageTest {
 
-    private static final List<String> FACTS =
-            List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/walk?key=k", "/page/load", "/page/fleet", "/page/whatif?change=add&node=b");
+    private static final List<String> FACTS = List.of(
+            "/page/keys",
+            "/page/frame",
+            "/page/count",
+            "/page/modulo",
+            "/page/owners",
+            "/page/replicas",
+            "/page/walk?key=k",
+            "/page/load",
+            "/page/fleet",
+            "/page/whatif?change=add&node=b");
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -59,7 +68,8 @@ class AdminPageTest {
     void filesNeedNoTokenAndFactsDo() throws IOException {
         try (Admin admin =
                 Admin.start(new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), served)) {
-            assertThat(List.of("/", "/lesson", "/fleet")).allMatch(path -> status(admin, path).join() == 200);
+            assertThat(List.of("/", "/lesson", "/fleet"))
+                    .allMatch(path -> status(admin, path).join() == 200);
             assertThat(PageFiles.names())
                     .allMatch(name -> status(admin, "/page/" + name).join() == 200);
             assertThat(FACTS).allMatch(path -> status(admin, path).join() == 401);
@@ -149,7 +159,15 @@ class AdminPageTest {
     @Test
     void everyFieldIsDescribed() throws Exception {
         String document = Files.readString(Path.of("README.md"));
-        for (String path : List.of("/page/keys", "/page/frame", "/page/count", "/page/modulo", "/page/owners", "/page/replicas", "/page/load", "/page/fleet")) {
+        for (String path : List.of(
+                "/page/keys",
+                "/page/frame",
+                "/page/count",
+                "/page/modulo",
+                "/page/owners",
+                "/page/replicas",
+                "/page/load",
+                "/page/fleet")) {
             assertThat(document).contains(path);
             assertThat(fleet.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));
         }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
+import dev.clockwise.Topology;
 import dev.clockwise.inspect.EmptyServers;
 import dev.clockwise.server.TestServer;
+import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
-import dev.clockwise.Topology;
-import dev.clockwise.testkit.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,12 @@ class MonitoringExamplesTest {
     }
 
     private static List<String> all(String pattern, String text) {
-        return Pattern.compile(pattern).matcher(text).results().map(each -> each.group(1)).distinct().toList();
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(each -> each.group(1))
+                .distinct()
+                .toList();
     }
 
     @Test
@@ -48,12 +53,14 @@ class MonitoringExamplesTest {
         try (RedisServer a = RedisServer.start();
                 RedisServer b = RedisServer.start();
                 TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", a), node("b", b)))) {
-            fleet.serve(EmptyServers.replicated(fleet.revision().then(fleet.topology().withReplicas(2))));
+            fleet.serve(EmptyServers.replicated(
+                    fleet.revision().then(fleet.topology().withReplicas(2))));
             await().atMost(PATIENCE).untilAsserted(() -> {
                 try (TestClient client = fleet.talk()) {
                     assertThat(client.ask("SET key value")).isEqualTo("+OK\r\n");
                 }
-                assertThat(all("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body())).containsAll(used);
+                assertThat(all("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body()))
+                        .containsAll(used);
             });
         }
     }
@@ -64,7 +71,8 @@ class MonitoringExamplesTest {
                 RedisServer b = RedisServer.start();
                 TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", a)))) {
             awaitRunning(fleet, 0);
-            fleet.serve(fleet.revision().thenCopying(Topology.of(fleet.topology().rule(), List.of(node("a", a), node("b", b)))));
+            fleet.serve(fleet.revision()
+                    .thenCopying(Topology.of(fleet.topology().rule(), List.of(node("a", a), node("b", b)))));
             awaitRunning(fleet, 1);
             fleet.serve(fleet.revision().then(fleet.topology()));
             awaitRunning(fleet, 0);
@@ -72,8 +80,9 @@ class MonitoringExamplesTest {
     }
 
     private static void awaitRunning(TestServer fleet, int value) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(fleet.get("/metrics").body())
-                .contains("\nclockwise_move_running{cluster=\"redis\"} " + value));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(fleet.get("/metrics").body())
+                        .contains("\nclockwise_move_running{cluster=\"redis\"} " + value));
     }
 
     private static Node node(String id, RedisServer server) {
@@ -93,20 +102,27 @@ class MonitoringExamplesTest {
     /** Each query of the dashboard becomes a recording rule, because that is what promtool can parse. */
     @Test
     void prometheusAcceptsTheQueriesOfTheDashboard() throws Exception {
-        List<JsonNode> queries = JsonMapper.shared().readTree(read("dashboard.json")).findValues("expr");
+        List<JsonNode> queries =
+                JsonMapper.shared().readTree(read("dashboard.json")).findValues("expr");
         List<Map<String, String>> rules = queries.stream()
-                .map(query -> Map.of("record", "query" + queries.indexOf(query), "expr", query.asString().replace("$__rate_interval", "5m")))
+                .map(query -> Map.of(
+                        "record",
+                        "query" + queries.indexOf(query),
+                        "expr",
+                        query.asString().replace("$__rate_interval", "5m")))
                 .toList();
         Path file = Files.writeString(
                 folder.resolve("queries.json"),
-                JsonMapper.shared().writeValueAsString(Map.of("groups", List.of(Map.of("name", "dashboard", "rules", rules)))));
+                JsonMapper.shared()
+                        .writeValueAsString(Map.of("groups", List.of(Map.of("name", "dashboard", "rules", rules)))));
         assertThat(queries).isNotEmpty();
         assertThat(promtool("check", "rules", file.toString())).contains(queries.size() + " rules found");
     }
 
     private static String promtool(String... arguments) throws Exception {
         Stream<String> program = Stream.of(Peer.named("promtool").require().toString());
-        Process process = new ProcessBuilder(Stream.concat(program, Stream.of(arguments)).toList())
+        Process process = new ProcessBuilder(
+                        Stream.concat(program, Stream.of(arguments)).toList())
                 .directory(EXAMPLES.toFile())
                 .redirectErrorStream(true)
                 .start();
