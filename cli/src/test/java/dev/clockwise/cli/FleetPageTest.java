@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -37,6 +38,7 @@ import tools.jackson.databind.JsonNode;
  * The fleet view in each state, on real servers. With {@code -Dclockwise.screenshots=FOLDER} each state is also checked and saved at
  * 1,440 and 390 pixels, light and dark.
  */
+@ExtendWith(StateFolder.class)
 class FleetPageTest extends InBrowser {
 
     private static final String SCREENSHOTS = System.getProperty("clockwise.screenshots", "");
@@ -175,7 +177,7 @@ class FleetPageTest extends InBrowser {
         fill(page.port(), 1000);
         traffic(page.port(), "");
         open("fleet");
-        await("h1", "All is well.");
+        await(".state h1", "All is well.");
         await(".load b", "×");
         await(".routers", "(this one) version 1");
         browser.until(
@@ -212,7 +214,7 @@ class FleetPageTest extends InBrowser {
 
         int lost = ServedPage.NODES.indexOf(owner);
         page.server(lost).close();
-        await("h1", owner + " is down. " + percent(balance.get(lost).get("share")) + " of keys fail.");
+        await(".state h1", owner + " is down. " + percent(balance.get(lost).get("share")) + " of keys fail.");
         await(".lookup", "Nobody serves it now.");
         await(".why", "Connection refused");
         assertThat(text(".state.failing")).contains("Since ", "--address " + owner + "=redis://HOST:PORT --apply");
@@ -252,13 +254,13 @@ class FleetPageTest extends InBrowser {
                 task -> new Thread(task).start());
 
         await(".amount", " of about ");
-        assertThat(text("h1")).matches("(19|20)\\.\\d % of keys are moving\\.");
+        assertThat(text(".state h1")).matches("(19|20)\\.\\d % of keys are moving\\.");
         assertThat(text("[aria-current=step]")).isEqualTo("Copy");
         assertThat(texts(".flows li")).hasSize(4).allMatch(flow -> flow.contains("→ 5"));
         check("move");
 
         move.join();
-        await("h1", "All is well.");
+        await(".state h1", "All is well.");
         await(".history", "the move has switched");
         assertThat(texts("tbody tr")).hasSize(5);
         assertThat(browser.eval("[...alarms]")).isEmpty();
@@ -285,15 +287,15 @@ class FleetPageTest extends InBrowser {
         await(".lookup", "replica");
 
         address.become(Fault.REFUSING);
-        await("h1", "shop-1 is down. Replicas serve.");
+        await(".state h1", "shop-1 is down. Replicas serve.");
         check("failover");
         address.target(closed(LocalRedis.start()).port());
         address.become(Fault.slow(Duration.ofMillis(100), 1 << 20));
-        await("h1", "shop-1 is being refilled.");
+        await(".state h1", "shop-1 is being refilled.");
         await(".amount", " of about ");
         check("refill");
         address.become(Fault.NONE);
-        await("h1", "All is well.");
+        await(".state h1", "All is well.");
     }
 
     @ParameterizedTest
@@ -308,7 +310,7 @@ class FleetPageTest extends InBrowser {
                 serve("topology: shop.yaml" + (shown ? ", hotKeys: { names: shown }" : "")),
                 "<img src onerror>\u202esecret");
         open("");
-        await("h1", "A hot key is ");
+        await(".state h1", "A hot key is ");
         assertThat(text(".hot")).contains("use the near cache", shown ? "<img src onerror>\\u202esecret" : "hidden (");
         assertThat(browser.eval("fetch('page/fleet').then(answer => answer.text())")
                         .asString()
@@ -343,15 +345,15 @@ class FleetPageTest extends InBrowser {
         ServedPage page = page();
         open("#load");
         Files.delete(page.topology());
-        await("h1", "The store is unreachable.");
+        await(".state h1", "The store is unreachable.");
         check("store");
 
         tabTo(".state select");
         browser.press("End");
-        await("h1", "lost is down. 100 % of keys fail.");
+        await(".state h1", "lost is down. 100.0 % of keys fail.");
 
-        page.restartAdmin(() -> await("h1", "This router does not answer."), null);
-        await("h1", "lost is down.");
+        page.restartAdmin(() -> await(".state h1", "This router does not answer."), null);
+        await(".state h1", "lost is down.");
         assertThat(browser.events("Runtime.exceptionThrown")).isEmpty();
         browser.forget();
     }
@@ -362,7 +364,7 @@ class FleetPageTest extends InBrowser {
         String joiner = "127.0.0.1:" + cluster.spare().port();
         fill(serve("topology: '" + cluster.name() + "'"), 3000);
         open("");
-        await("h1", "All is well.");
+        await(".state h1", "All is well.");
         tabTo("input[name=node]");
         browser.type("no address");
         browser.press("Enter");
@@ -373,5 +375,15 @@ class FleetPageTest extends InBrowser {
         await(".change", "25.0 % of keys would move");
         assertThat(text(".change code")).isEqualTo("clockwise move -t " + cluster.name() + " --add " + joiner);
         check("cluster");
+
+        CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
+                () -> run("move", "-t", cluster.name(), "--add", joiner, "--throttle", "100keys/s", "--yes"),
+                task -> new Thread(task).start());
+        await(".amount", " of 4,096 slots");
+        assertThat(text(".state h1")).isEqualTo("25.0 % of keys are moving.");
+        check("slots");
+        move.join();
+        await(".state h1", "All is well.");
+        await("thead", "4 nodes");
     }
 }

@@ -7,6 +7,7 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.mover.cluster.Cluster;
 import dev.clockwise.mover.cluster.ClusterMover;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
@@ -75,6 +76,7 @@ final class ClusterMove {
     }
 
     /** Without a change it reverses the last move. */
+    @SuppressWarnings("try") // the reporter works by itself meanwhile
     private int move(Cluster cluster, @Nullable WeightChange change, Optional<ClusterRecord> last) {
         List<String> named = change != null
                 ? change.servers()
@@ -125,7 +127,9 @@ final class ClusterMove {
                         e);
             }
         }
-        return run(mover, recorded ? goal : null, recorded, ClusterMover.End.MOVED);
+        try (MoveReporter reporter = report.reportAt(full, settings.nodes())) {
+            return run(mover, recorded ? goal : null, recorded, ClusterMover.End.MOVED);
+        }
     }
 
     private ClusterSnapshot read(Cluster cluster, List<String> named) {

@@ -5,17 +5,24 @@ import dev.clockwise.cli.plan.SlotRanges;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.mover.cluster.ClusterMover;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
 import dev.clockwise.mover.cluster.SlotGoal;
 import dev.clockwise.mover.cluster.SlotPreflight;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells what a move of slots will do, how it goes on, and how it has ended: as text at once, or as JSON at the end. */
@@ -31,6 +38,7 @@ final class ClusterReport implements ClusterMover.Listener {
     private List<String> joining = List.of();
     private List<String> leaving = List.of();
     private @Nullable SlotPreflight preflight;
+    private Consumer<MoveReport> watcher = report -> {};
     private long shownAt;
 
     ClusterReport(Terminal terminal, TopologyName origin, boolean json, MoveProgress progress) {
@@ -87,12 +95,33 @@ final class ClusterReport implements ClusterMover.Listener {
         }
     }
 
+    /** Lets the pages of routers show the progress too, until the result is closed. */
+    MoveReporter reportAt(ClusterSnapshot now, UnaryOperator<NodeOptions> options) {
+        ClusterAddress address = ClusterAddress.parse(origin.withSecrets());
+        MoveReporter reporter = new MoveReporter(
+                Stream.concat(now.owners().stream(), joining.stream())
+                        .distinct()
+                        .map(address::node)
+                        .toList(),
+                address.secured(options.apply(NodeOptions.of("clockwise"))));
+        watcher = reporter::show;
+        return reporter;
+    }
+
     @Override
     public void moved(int slots, long keys) {
         long now = terminal.clock().getAsLong();
         if (now - shownAt > TimeUnit.MILLISECONDS.toNanos(200)) {
             shownAt = now;
             int all = Math.max(slots, SlotTransfer.count(transfers));
+            watcher.accept(new MoveReport(
+                    "copy",
+                    slots,
+                    all,
+                    transfers.stream()
+                            .map(each -> new MoveReport.Slots(
+                                    each.source(), each.target(), each.slots().size()))
+                            .toList()));
             progress.figures(
                     Wording.count(slots) + " of " + Wording.plural(all, "slot") + ", " + Wording.plural(keys, "key"));
         }

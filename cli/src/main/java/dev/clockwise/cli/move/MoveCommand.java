@@ -309,7 +309,11 @@ public final class MoveCommand implements Callable<Integer> {
     @SuppressWarnings("try") // the signal is only to be caught meanwhile
     private int run(TopologyName origin, TopologySource source, MoveOptions options, Function<Mover, Outcome> work) {
         MoveProgress progress = replicated ? MoveProgress.ofRefill(terminal) : new MoveProgress(terminal, named);
-        try (MoveReporter reporter = new MoveReporter(reported, trust.addTo(NodeOptions.of("clockwise")));
+        try (MoveReporter reporter = new MoveReporter(
+                        reported.stream()
+                                .flatMap(each -> MoveReporter.nodesOf(each).stream())
+                                .toList(),
+                        trust.addTo(NodeOptions.of("clockwise")));
                 Mover mover = Mover.open(source, options.withProgress(new ReportedProgress(progress, reporter)));
                 EndSignal signal = new EndSignal(mover::stop)) {
             Revision before = source.current();

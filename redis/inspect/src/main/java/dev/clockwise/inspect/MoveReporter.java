@@ -25,13 +25,10 @@ public final class MoveReporter implements AutoCloseable {
     private final Map<Node, CompletableFuture<?>> sent = new HashMap<>();
     private volatile @Nullable MoveReport report;
 
-    /** For a move between these topologies. */
-    public MoveReporter(List<Topology> topologies, NodeOptions options) {
+    /** Shows reports at these nodes. They should include the {@link #nodesOf nodes of} each topology of the move. */
+    public MoveReporter(List<Node> nodes, NodeOptions options) {
         probes = new Probes(options);
-        nodes = topologies.stream()
-                .flatMap(each -> nodesOf(each).stream())
-                .distinct()
-                .toList();
+        this.nodes = nodes.stream().distinct().toList();
         Future<?> unused =
                 probes.loop().scheduleWithFixedDelay(this::send, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,7 +161,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The reply to a command whose words are separated by spaces, and which answers with a status or a text. */
     private String ask(LocalRedis server, String command) throws IOException {
-        try (Socket socket = new Socket(LocalRedis.HOST, server.port())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.setSoTimeout(START_SECONDS * 1000);
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             if (!password.isEmpty()) {

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -82,6 +84,22 @@ class HotRouteTest {
                             + "\",rank=\"1\",remedy=\"near-cache\"} 1")
                     .doesNotContain("mailbox");
             assertThat(site.get("/hot?limit=101").statusCode()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void noKeyOfABigCommandStandsForTheOthers() throws Exception {
+        try (TestServer site = TestServer.ofFields(folder, "");
+                TestClient client = site.talk()) {
+            for (int i = 0; i < 30_000; i += 100) {
+                client.ask(IntStream.range(i, i + 100)
+                        .mapToObj(key -> " k" + key)
+                        .collect(Collectors.joining("", "EXISTS", "")));
+            }
+            JsonNode hot = site.json("/hot");
+            assertThat(hot.get("nodes"))
+                    .anyMatch(node -> node.get("commandsPerSecond").asDouble() > 0);
+            assertThat(hot.get("keys")).isEmpty();
         }
     }
 

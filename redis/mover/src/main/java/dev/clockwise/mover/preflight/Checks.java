@@ -123,7 +123,7 @@ final class Checks {
                 REFUSED,
                 "cluster",
                 "node " + node.quotedId()
-                        + " is part of a Redis Cluster, which moves its keys itself: name a plain server");
+                        + " is part of a Redis Cluster: name a plain server, or move the cluster with -t cluster://HOST:PORT");
     }
 
     private void routers(List<Survey> all) {

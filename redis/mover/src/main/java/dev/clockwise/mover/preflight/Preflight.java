@@ -159,7 +159,7 @@ public record Preflight(
         if (problem.contains("NOPERM")) {
             return new Finding(Finding.Level.REFUSED, "rights", problem + ": allow that for the user in its address");
         }
-        return problem.matches(".*(CLUSTERDOWN|MOVED) .*")
+        return problem.matches(".*(CLUSTERDOWN |MOVED |node of a Redis Cluster).*")
                 ? Checks.cluster(node)
                 : new Finding(Finding.Level.REFUSED, "no-answer", problem);
     }

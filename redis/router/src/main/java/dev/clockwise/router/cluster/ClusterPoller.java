@@ -49,11 +49,12 @@ final class ClusterPoller {
 
     /** Closes the connections to all other servers. */
     void keepOnly(Set<String> servers) {
-        for (String server : Set.copyOf(connections.keySet())) {
+        Map.copyOf(connections).forEach((server, connection) -> {
             if (!servers.contains(server)) {
-                connections.remove(server).close();
+                connections.remove(server);
+                connection.close();
             }
-        }
+        });
     }
 
     /** Why a server gave no view, with the remedy. */

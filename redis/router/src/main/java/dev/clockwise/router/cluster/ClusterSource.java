@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The nodes of the topology are the primaries, with {@code HOST:PORT} as their ids. Versions count the changes that this
  * source has seen, so they differ between processes. It has one thread. Thread-safe.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on methods
 public final class ClusterSource implements TopologySource, ClusterFeed {
 
     private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -38,7 +38,7 @@ public final class Sampler {
         }
     }
 
-    /** Of several keys, one stands for all. */
+    /** Each key is a sample of its own. One that stood for all keys of a big command would look hot. */
     private void sample(RoutingTable table, CommandSpec spec, Request request) {
         left = GAP;
         if (samples == KeySamples.NONE) {
@@ -47,16 +47,14 @@ public final class Sampler {
         RandomGenerator random = loop.random();
         left = random.nextInt(1, 2 * GAP);
         List<byte[]> keys = spec.kind() == CommandKind.KEYLESS ? List.of() : planner.knownKeysOf(spec, request);
-        if (keys.isEmpty()) {
-            return;
-        }
-        byte[] key = keys.get(random.nextInt(keys.size()));
         KeySamples.Access access = spec.kind() != CommandKind.READ
                 ? KeySamples.Access.WRITE
                 : Query.isCacheable(spec) && !planner.isCopied(table, spec)
                         ? KeySamples.Access.CACHEABLE
                         : KeySamples.Access.READ;
-        Node node = planner.reader(table, key);
-        samples.add(key, access, node.isNone() ? Planner.ownerOf(table, key) : node, GAP * keys.size());
+        for (byte[] key : keys) {
+            Node node = planner.reader(table, key);
+            samples.add(key, access, node.isNone() ? Planner.ownerOf(table, key) : node, GAP);
+        }
     }
 }

@@ -221,11 +221,28 @@ class ClusterRoutingTest {
         long before = number(source, "INFO errorstats", "errorstat_MOVED:count=");
         for (int i = 0; i < 15; i++) {
             slot.move();
+            awaitWriters();
             slot.back().move();
+            awaitWriters();
         }
         done.set(true);
         writers.forEach(CompletableFuture::join);
         assertThat(number(source, "INFO errorstats", "errorstat_MOVED:count=")).isGreaterThan(before);
+    }
+
+    /** A slot that returns within one pipeline may cost a TRYAGAIN. So each writer gets past those that were in flight. */
+    private void awaitWriters() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            long first = length("#list" + i);
+            long length = first;
+            while (length < first + 20) {
+                length = length("#list" + i);
+            }
+        }
+    }
+
+    private long length(String list) throws IOException {
+        return Long.parseLong(pipeline("LLEN " + list).get(0).substring(1).strip());
     }
 
     /** Keeps ten commands in flight. Each reply is the list's length, so it shows the order. */

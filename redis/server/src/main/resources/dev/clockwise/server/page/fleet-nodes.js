@@ -2,7 +2,7 @@
 import { html, nothing, svg } from './lit-html.js';
 import { badge, count, most, percent, plural } from './parts.js';
 
-const POINTS = 90, WIDTH = 90, HEIGHT = 20, FULL = 2.5;
+const POINTS_A_MINUTE = 6, WIDTH = 90, HEIGHT = 20, FULL = 2.5;
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'], NONE = '–';
 const SYNC = { 'out-of-sync': 'out of sync', joining: 'being refilled', promoting: 'being refilled' };
 
@@ -11,15 +11,15 @@ function bytes(number) {
   return `${size.toFixed(size < 10 && power ? 1 : 0)} ${UNITS[power]}`;
 }
 
-/** The last 15 minutes. The present is at the right edge, and all nodes have one scale. */
-function line({ history, commandsPerSecond }, top) {
+/** At most the last 15 minutes. The present is at the right edge, and all nodes have one scale. */
+function line({ history, commandsPerSecond }, { top, span }) {
   const rates = [...history, commandsPerSecond];
-  const points = rates.map((rate, i) => `${WIDTH - (rates.length - 1 - i) * WIDTH / POINTS} ${(HEIGHT * (1 - rate / top)).toFixed(1)}`);
+  const points = rates.map((rate, i) => `${WIDTH - (rates.length - 1 - i) * WIDTH / span} ${(HEIGHT * (1 - rate / top)).toFixed(1)}`);
   return html`<svg class="trend" viewBox="-2 -2 ${WIDTH + 4} ${HEIGHT + 4}" aria-hidden="true">
     ${svg`<path class="ground" d="M0 ${HEIGHT}H${WIDTH}" /><path d="M${points.join('L')}h.01" />`}</svg>`;
 }
 
-function row(node, look, top) {
+function row(node, look, scale) {
   const down = node.state === 'down' || node.state === 'returning';
   const state = node.state === 'up' ? SYNC[node.sync] : node.state;
   const width = times => `width:${(100 * Math.min(1, times / FULL)).toFixed(1)}%`;
@@ -32,10 +32,10 @@ function row(node, look, top) {
       </div></th>
       <td class="right">${percent(node.share)} %</td>
       <td><div class="load">
-        <span class="bar ${look.colour}"><i .style=${width(node.times ?? 0)}></i><i class="line" .style=${width(1)}></i></span>
-        <b>${node.times === null ? NONE : `${node.times.toFixed(node.times < 9.95 ? 1 : 0)}×`}</b>
+        <span class="bar ${look.colour}"><i .style=${width(down ? 0 : node.times ?? 0)}></i><i class="line" .style=${width(1)}></i></span>
+        <b>${down || node.times === null ? NONE : `${node.times.toFixed(node.times < 9.95 ? 1 : 0)}×`}</b>
       </div></td>
-      <td><div class="rate ${look.colour}">${line(node, top)}<span>${count(node.commandsPerSecond)}</span></div></td>
+      <td><div class="rate ${look.colour}">${line(node, scale)}<span>${count(node.commandsPerSecond)}</span></div></td>
       <td class="right ${node.errorsPerSecond ? 'errors' : ''}">${count(node.errorsPerSecond < 10 ? node.errorsPerSecond : Math.round(node.errorsPerSecond))}</td>
       <td class="right">${node.p99Millis === null ? NONE : `≤ ${node.p99Millis < 10 ? node.p99Millis.toPrecision(2) : count(Math.round(node.p99Millis))} ms`}</td>
       <td class="right">${node.keys === null ? NONE : count(node.keys)}</td>
@@ -47,15 +47,16 @@ export function nodesOf({ nodes, nodeCount, method, commandsPerSecond, port }, i
   const place = new Map(ids.map((id, i) => [id, i]));
   const listed = nodes.toSorted((a, b) => b.trouble - a.trouble || place.get(a.id) - place.get(b.id));
   const top = Math.max(1, most(nodes.flatMap(node => [...node.history, node.commandsPerSecond])));
+  const minutes = [1, 5].find(some => nodes.every(node => node.history.length <= some * POINTS_A_MINUTE)) ?? 15;
   return html`
     <section class="nodes" aria-label="Nodes">
       <div class="scroll" tabindex="0" role="group" aria-label="The nodes, the worst first">
         <table>
           <thead><tr>
-            <th>${plural(nodeCount, 'node')}</th><th class="right">Share</th><th>Load / share *</th><th>Commands/s, 15 min *</th>
+            <th>${plural(nodeCount, 'node')}</th><th class="right">Share</th><th>Load / share *</th><th>Commands/s, ${minutes} min *</th>
             <th class="right">Errors/s *</th><th class="right">p99 *</th><th class="right">Keys</th><th class="right">Memory</th>
           </tr></thead>
-          <tbody>${listed.map(node => row(node, look(node.id), top))}</tbody>
+          <tbody>${listed.map(node => row(node, look(node.id), { top, span: minutes * POINTS_A_MINUTE }))}</tbody>
         </table>
       </div>
       <p class="hint">* This router’s commands alone, in the last 10 s. Shares are ${method}.

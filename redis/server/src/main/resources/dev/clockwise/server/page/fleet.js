@@ -64,13 +64,15 @@ const silence = () => performance.now() - view.seen > STALE && !document.hidden 
 
 function headline({ clusters, cluster, headlines }) {
   const [{ level, kind, title, text, since, command: remedy }, ...others] = silence() ? [silence()] : headlines;
+  const elsewhere = clusters.filter(({ name, down }) => down && name !== cluster);
   document.title = `${title} · ${cluster} · Clockwise`;
   return html`
     <header class="state ${level}" data-kind=${kind}>
       <svg class="sign" viewBox="0 0 32 32" aria-hidden="true"><path d=${SIGNS[level]} /></svg>
-      <h1 aria-live="polite">${title}</h1>
+      <h1 aria-live="polite">${title.replaceAll(' %', '\u00a0%')}</h1>
       <p class="why">${since ? html`<b>Since ${time(since)}.</b> ` : nothing}${text}
-        ${others.map(other => html`<b> Also: ${other.title}</b>`)}</p>
+        ${others.map(other => html`<b> Also: ${other.title}</b>`)}
+        ${elsewhere.length ? html`<b> Nodes are down in ${elsewhere.length > 1 ? `${elsewhere.length} other clusters` : `the cluster ${elsewhere[0].name}`}.</b>` : nothing}</p>
       <p class="remedy">${remedy ? command(remedy) : nothing}</p>
       <nav aria-label="Views">
         ${clusters.length < 2 ? nothing : html`
