@@ -113,13 +113,13 @@ final class NodeSettings {
     }
 
     private static Map<String, String> settings(ByteBuf reply) {
-        List<ByteBuf> words = ValueParser.elements(reply);
+        // An array in RESP2, and a map in RESP3.
+        List<Value> words = ValueParser.parse(reply) instanceof Value.Values many ? many.values() : List.of();
         Map<String, String> settings = new LinkedHashMap<>();
         for (int i = 0; i + 1 < words.size(); i += 2) {
-            String name = ValueParser.parse(words.get(i)).toString();
+            String name = words.get(i).toString();
             if (!SECRET.matcher(name.toLowerCase(Locale.ROOT)).matches()) {
-                settings.put(
-                        name, ValueParser.parse(words.get(i + 1)) instanceof Value.Text text ? text.toString() : "");
+                settings.put(name, words.get(i + 1) instanceof Value.Text text ? text.toString() : "");
             }
         }
         return settings;
