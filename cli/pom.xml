@@ -18,7 +18,20 @@
     <forkCount>2</forkCount>
     <!-- The launcher builds under another name, and then moves the jar over the one that may be running. -->
     <runnable>clockwise</runnable>
+    <!-- docs/frameworks.md names this version too. -->
+    <spring-session.version>4.2.0</spring-session.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- Spring and Spring Session ask for different versions. -->
+      <dependency>
+        <groupId>commons-logging</groupId>
+        <artifactId>commons-logging</artifactId>
+        <version>1.4.0</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -115,6 +128,30 @@
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>playwright</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-data-redis</artifactId>
+      <version>${spring-session.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Spring Session's configuration needs these two, even without a web server. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <version>7.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <version>6.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -29,7 +29,8 @@ public final class Peer {
     private enum Kind {
         EXECUTABLE("on the PATH"),
         HEADER("among the headers"),
-        MODULE("among the modules of Node.js");
+        MODULE("among the modules of Node.js"),
+        PYTHON("among Debian's packages of Python");
 
         private final String where;
 
@@ -87,6 +88,16 @@ public final class Peer {
         return new Peer(module, path + File.pathSeparator + MODULES, Kind.MODULE, areRequired());
     }
 
+    /**
+     * The peer that is a package of Debian's Python, {@code /usr/bin/python3}, which need not exist.
+     *
+     * @param name as programs import it, such as {@code redis}
+     * @return the peer, whose path is the package's folder
+     */
+    public static Peer python(String name) {
+        return new Peer(name, "/usr/lib/python3/dist-packages", Kind.PYTHON, areRequired());
+    }
+
     private static boolean areRequired() {
         return System.getProperty("clockwise.peers", System.getenv().getOrDefault("CLOCKWISE_PEERS", ""))
                 .equals("required");
@@ -110,6 +121,7 @@ public final class Peer {
             case EXECUTABLE -> Files.isRegularFile(file) && Files.isExecutable(file);
             case HEADER -> Files.isRegularFile(file);
             case MODULE -> Files.isRegularFile(file.resolve("package.json"));
+            case PYTHON -> Files.isRegularFile(file.resolve("__init__.py"));
         };
     }
 

@@ -1,0 +1,38 @@
+"""A worker and its client, with Redis as the broker and for results. Each task must run once."""
+import collections
+import os
+import sys
+import traceback
+
+from celery import Celery, chord
+from celery.contrib.testing.worker import start_worker
+
+url = f"redis://127.0.0.1:{sys.argv[1]}/0"
+app = Celery("trial", broker=url, backend=url)
+app.conf.broker_transport_options = {"global_keyprefix": "celery:"}
+runs = collections.Counter()
+
+
+@app.task
+def double(value):
+    runs[value] += 1
+    return 2 * value
+
+
+@app.task
+def total(values):
+    return sum(values)
+
+
+with start_worker(app, perform_ping_check=False):
+    try:
+        for number, _ in enumerate(sys.stdin):
+            values = range(6 * number, 6 * number + 6)
+            results = [double.delay(value) for value in values[:3]]
+            assert [result.get(timeout=60) for result in results] == [2 * value for value in values[:3]]
+            assert chord(double.s(value) for value in values[3:])(total.s()).get(timeout=60) == 2 * sum(values[3:])
+            assert len(runs) == values.stop and set(runs.values()) == {1}, runs
+            print("ok", file=sys.__stdout__, flush=True)
+    except Exception:
+        traceback.print_exc(file=sys.__stderr__)
+        os._exit(1)  # the worker's thread may hang

@@ -1,0 +1,19 @@
+"""Django's cache. Its set_many is a transaction."""
+import sys
+
+from django.conf import settings
+from django.core.cache import cache
+
+settings.configure(CACHES={
+    "default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://127.0.0.1:{sys.argv[1]}/0"},
+})
+
+for number, _ in enumerate(sys.stdin):
+    pages = {f"page:{i}": (number, i) for i in range(30)}
+    cache.set_many(pages)
+    found = cache.get_many(list(pages))
+    assert found == pages, (number, found)
+    stale = list(pages)[:10]
+    assert cache.delete_many(stale) == len(stale)
+    assert not cache.get_many(stale)
+    print("ok", flush=True)
