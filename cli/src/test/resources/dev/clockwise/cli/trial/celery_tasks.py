@@ -1,4 +1,4 @@
-"""A worker and its client, with Redis as the broker and for results. Each task must run once."""
+"""A worker and its client, with Redis as the broker and for results. Each task must finish once, also if it is requeued."""
 import collections
 import os
 import sys
@@ -6,15 +6,20 @@ import traceback
 
 from celery import Celery, chord
 from celery.contrib.testing.worker import start_worker
+from celery.exceptions import Reject
 
 url = f"redis://127.0.0.1:{sys.argv[1]}/0"
 app = Celery("trial", broker=url, backend=url)
-app.conf.broker_transport_options = {"global_keyprefix": "celery:"}
+app.conf.broker_transport_options = {"global_keyprefix": "celery:", "unacked_key": "celery:unacked"}
 runs = collections.Counter()
+rejected = set()
 
 
-@app.task
+@app.task(acks_late=True)
 def double(value):
+    if value % 6 == 0 and value not in rejected:
+        rejected.add(value)
+        raise Reject(requeue=True)
     runs[value] += 1
     return 2 * value
 
