@@ -46,6 +46,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "io.netty..",
                         "java.io",
                         "java.lang..",
+                        "java.math",
                         "java.net",
                         "java.nio",
                         "java.nio.channels.spi",

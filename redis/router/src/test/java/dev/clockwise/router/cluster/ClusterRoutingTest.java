@@ -221,9 +221,9 @@ class ClusterRoutingTest {
         long before = number(source, "INFO errorstats", "errorstat_MOVED:count=");
         for (int i = 0; i < 15; i++) {
             slot.move();
-            awaitWriters();
+            awaitWriters(writers);
             slot.back().move();
-            awaitWriters();
+            awaitWriters(writers);
         }
         done.set(true);
         writers.forEach(CompletableFuture::join);
@@ -231,11 +231,11 @@ class ClusterRoutingTest {
     }
 
     /** A slot that returns within one pipeline may cost a TRYAGAIN. So each writer gets past those that were in flight. */
-    private void awaitWriters() throws IOException {
+    private void awaitWriters(List<CompletableFuture<Void>> writers) throws IOException {
         for (int i = 0; i < 3; i++) {
             long first = length("#list" + i);
             long length = first;
-            while (length < first + 20) {
+            while (length < first + 20 && !writers.get(i).isDone()) {
                 length = length("#list" + i);
             }
         }
