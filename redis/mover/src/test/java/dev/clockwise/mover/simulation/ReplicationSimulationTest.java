@@ -47,6 +47,7 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("exhaustive")
     void eachRuleIsNeeded(ReplicationRule rule) {
         assertThat(seedsOf(rule.plot)
                         .anyMatch(seed -> ReplicatedRun.of(seed, rule, null).stream()

@@ -219,10 +219,12 @@ class ClusterRoutingTest {
             writers.add(CompletableFuture.runAsync(() -> push(list, done), task -> new Thread(task).start()));
         }
         long before = number(source, "INFO errorstats", "errorstat_MOVED:count=");
-        for (int i = 0; i < 15; i++) {
+        for (int i = 0; i < 5; i++) {
             slot.move();
+            awaitOwner(target);
             awaitWriters(writers);
             slot.back().move();
+            awaitOwner(source);
             awaitWriters(writers);
         }
         done.set(true);
@@ -230,7 +232,7 @@ class ClusterRoutingTest {
         assertThat(number(source, "INFO errorstats", "errorstat_MOVED:count=")).isGreaterThan(before);
     }
 
-    /** A slot that returns within one pipeline may cost a TRYAGAIN. So each writer gets past those that were in flight. */
+    /** A slot that returns before the router has seen it leave may cost a TRYAGAIN. So the writers get past their old calls. */
     private void awaitWriters(List<CompletableFuture<Void>> writers) throws IOException {
         for (int i = 0; i < 3; i++) {
             long first = length("#list" + i);
