@@ -156,7 +156,7 @@ class NodesTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
                 TestClient client = fleet.talk()) {
             assertThat(client.ask("SCAN 0")).startsWith("-ERR a node's reply is not one that Redis gives");
-            assertThat(client.ask("INFO")).startsWith("$").contains("db0:keys=1,b");
+            assertThat(client.ask("INFO")).startsWith("$").contains("db0:keys=2\r\n");
             assertThat(client.ask("GET k")).isEqualTo(NULL);
         }
     }

@@ -52,7 +52,9 @@ class NodeLinkTest {
                     losses, new LoopFlush(channel.eventLoop()), RedisProtocol.RESP2, Limits.DEFAULT, Memory.UNBOUNDED);
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
-            assertThat(losses.why).containsExactly("TLS with it failed: Received fatal alert: certificate_required");
+            assertThat(losses.why)
+                    .containsExactly("TLS with it failed: Received fatal alert: certificate_required; it wants a client"
+                            + " certificate that it trusts: set nodes.tls.certificate or --nodes-certificate");
             channel.finishAndReleaseAll();
             assertThat(losses.why).hasSize(1);
         }
