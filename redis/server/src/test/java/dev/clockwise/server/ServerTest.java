@@ -95,7 +95,7 @@ class ServerTest {
         Files.writeString(folder.resolve("imported.yaml"), """
                 clockwise: 1
                 placement: { dialect: twemproxy-ketama }
-                nodes: [{ id: "127.0.0.1:1", order: 0 }]
+                nodes: [{ id: "127.0.0.1:1", order: 0 }, { id: "127.0.0.1:2", order: 1 }]
                 """);
         String document = "clockwise: 1\nclusters: [{ name: a, listen: 127.0.0.1:0, topology: imported.yaml }]";
         try (TestServer site = TestServer.ofDocument(folder, document);
