@@ -109,13 +109,14 @@ class ProgramsTest {
                 "blpop l 1",
                 "dbsize",
                 "rename " + apart.get(0) + " " + apart.get(1),
-                "config get save");
+                "config get save",
+                "config rewrite");
         String[] replies = cli(lines).split("\n", -1);
         String text = String.join("|", replies).replace("|||", "||");
         assertThat(text)
                 .startsWith("OK|Edsger|Ada||2|2|2|x|y|2|a|b|1|OK|QUEUED|QUEUED|OK|2|l|x|7|CROSSNODE keys of 'rename'"
                         + " live at several nodes (" + apart.get(0) + " at ")
-                .contains("|ERR ");
+                .contains("|save|", "|ERR ");
         assertThat(cli("", "--raw", "-3", "hgetall", "h")).isEqualTo("a 1\nb 2\n");
     }
 

@@ -1,5 +1,6 @@
 package dev.clockwise.server.page;
 
+import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -24,6 +25,9 @@ public final class PageFiles {
 
     /** The modules that the lesson and a plan share. */
     private static final List<String> STAGE = List.of("lit-html.js", "motion.js", "parts.js", "ring.js", "stage.js");
+
+    /** Lines that are only a comment, and indentation. */
+    private static final Pattern UNREAD = Pattern.compile("(?m)^ *(//.*|/\\*.*\\*/)\\n|^ +");
 
     private PageFiles() {}
 
@@ -62,11 +66,16 @@ public final class PageFiles {
                 .replace("page/lesson.js", "page/fleet.js");
     }
 
-    /** The text of a file. */
+    /** The text of a file. Our scripts and styles come without their comment lines and indentation. */
     public static String read(String name) {
         try (InputStream in = PageFiles.class.getResourceAsStream(name.equals("lit-html.js") ? LIT : name)) {
             String text = new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
-            return text.replaceAll("//# sourceMappingURL=.*", ""); // we do not ship the map
+            if (name.equals("lit-html.js")) {
+                return text.replaceAll("//# sourceMappingURL=.*", ""); // we do not ship the map
+            }
+            return name.endsWith(".js") || name.endsWith(".css")
+                    ? UNREAD.matcher(text).replaceAll("")
+                    : text;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

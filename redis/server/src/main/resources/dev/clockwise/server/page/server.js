@@ -1,7 +1,7 @@
 // The only way to the server. Every fact on the page comes through ask().
 import { quoted } from './parts.js';
 
-const AGAIN = 2000, PATIENCE = 10000, TOKEN = `clockwise token ${location.pathname}`;
+const AGAIN = 2000, PATIENCE = 10000, TOKEN = `clockwise token ${new URL('.', location).pathname}`;
 const notice = document.querySelector('.notice'), dialog = document.querySelector('dialog');
 
 let needsToken = document.documentElement.dataset.token === 'true';
