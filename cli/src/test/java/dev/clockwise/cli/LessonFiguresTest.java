@@ -335,7 +335,11 @@ class LessonFiguresTest extends InBrowser {
                     new ArrayList<>(List.of(shell(words + command).split("\0", 0)));
             arguments.add(1, "--json");
             CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
-            assertThat(run.err()).as(command).isEmpty();
+            if (command.contains("jump") && run.json().at("/needless/keys").asLong() > 0) {
+                assertThat(run.err()).as(command).contains("the rule jump does not keep them in place");
+            } else {
+                assertThat(run.err()).as(command).isEmpty();
+            }
             all.add(run.json());
         }
         return all;
