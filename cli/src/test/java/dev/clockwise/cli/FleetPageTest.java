@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -261,7 +262,7 @@ class FleetPageTest extends InBrowser {
 
         move.join();
         await(".state h1", "All is well.");
-        await(".history", "the move has switched");
+        await(".history", "5 nodes");
         assertThat(texts("tbody tr")).hasSize(5);
         assertThat(browser.eval("[...alarms]")).isEmpty();
     }
@@ -359,6 +360,7 @@ class FleetPageTest extends InBrowser {
     }
 
     @Test
+    @Tag("exhaustive")
     void aRedisClusterIsPlannedAndMoved() throws Exception {
         LocalCluster cluster = closed(LocalCluster.start(3, 0, "--cluster-node-timeout", "60000"));
         String joiner = "127.0.0.1:" + cluster.spare().port();

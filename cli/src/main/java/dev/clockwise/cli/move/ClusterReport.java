@@ -110,18 +110,18 @@ final class ClusterReport implements ClusterMover.Listener {
 
     @Override
     public void moved(int slots, long keys) {
+        int all = Math.max(slots, SlotTransfer.count(transfers));
+        watcher.accept(new MoveReport(
+                "copy",
+                slots,
+                all,
+                transfers.stream()
+                        .map(each -> new MoveReport.Slots(
+                                each.source(), each.target(), each.slots().size()))
+                        .toList()));
         long now = terminal.clock().getAsLong();
         if (now - shownAt > TimeUnit.MILLISECONDS.toNanos(200)) {
             shownAt = now;
-            int all = Math.max(slots, SlotTransfer.count(transfers));
-            watcher.accept(new MoveReport(
-                    "copy",
-                    slots,
-                    all,
-                    transfers.stream()
-                            .map(each -> new MoveReport.Slots(
-                                    each.source(), each.target(), each.slots().size()))
-                            .toList()));
             progress.figures(
                     Wording.count(slots) + " of " + Wording.plural(all, "slot") + ", " + Wording.plural(keys, "key"));
         }

@@ -71,11 +71,12 @@ class WaitingClientsTest {
         try (RedisServer redis = RedisServer.start();
                 TestServer site = site(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
-                TestClient listening = site.talk();
-                TestClient idle = site.talk()) {
+                TestClient listening = site.talk()) {
             assertThat(listening.ask(begin + " news")).contains("news");
-            assertThat(idle.ask("PING")).isEqualTo("+PONG\r\n");
-            assertThat(idle.isClosed()).isTrue();
+            try (TestClient idle = site.talk()) {
+                assertThat(idle.ask("PING")).isEqualTo("+PONG\r\n");
+                assertThat(idle.isClosed()).isTrue();
+            }
             try (TestClient later = site.talk()) {
                 assertThat(later.isClosed()).isTrue();
             }

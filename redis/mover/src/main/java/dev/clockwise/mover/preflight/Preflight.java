@@ -159,6 +159,12 @@ public record Preflight(
         if (problem.contains("NOPERM")) {
             return new Finding(Finding.Level.REFUSED, "rights", problem + ": allow that for the user in its address");
         }
+        if (problem.contains("unknown command")) {
+            return new Finding(
+                    Finding.Level.REFUSED,
+                    "rights",
+                    problem.strip() + ": its service has removed that command; use the service's own migration");
+        }
         return problem.matches(".*(CLUSTERDOWN |MOVED |node of a Redis Cluster).*")
                 ? Checks.cluster(node)
                 : new Finding(Finding.Level.REFUSED, "no-answer", problem);

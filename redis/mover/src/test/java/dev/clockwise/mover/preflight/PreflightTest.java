@@ -142,7 +142,7 @@ class PreflightTest {
                 .contains("forbids CLIENT KILL, RESTORE:");
         assertThat(told(check(from, server("--rename-command", "CLIENT", "gone"))))
                 .startsWith("REFUSED rights")
-                .contains("does not know CLIENT LIST, CLIENT KILL", "has removed that")
+                .contains("unknown command", "CLIENT", "has removed that")
                 .doesNotContain("allow that");
         run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
         assertThat(told(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");

@@ -47,6 +47,7 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("long")
     @Tag("exhaustive")
     void eachRuleIsNeeded(ReplicationRule rule) {
         assertThat(seedsOf(rule.plot)

@@ -50,7 +50,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
+    @Tag("exhaustive")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void eachRuleIsNeeded(Rule rule) {
         Harm expected = rule == Rule.ABANDON ? Harm.ENDLESS_HOLD : Harm.WRONG_VALUE;
