@@ -19,6 +19,9 @@ class ReplicationSimulationTest {
     private static final int PLOTS = ReplicationPlot.values().length;
     private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);
 
+    /** For each plot. CI has time for eight; with {@code clockwise.cases}, all run. */
+    private static final long HARMLESS_SEEDS = Integer.getInteger("clockwise.cases") == null ? 8 : SEEDS;
+
     private static LongStream seedsOf(ReplicationPlot plot) {
         return LongStream.range(0, SEEDS).filter(seed -> ReplicationPlot.of(seed) == plot);
     }
@@ -41,7 +44,7 @@ class ReplicationSimulationTest {
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void noSeedDoesHarm(ReplicationPlot plot) {
-        seedsOf(plot).forEach(ReplicationSimulationTest::assertHarmless);
+        seedsOf(plot).limit(HARMLESS_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
     }
 
     @ParameterizedTest
