@@ -32,7 +32,7 @@ final class WatchedPrimary implements AutoCloseable {
             servers.add(RedisServer.start("--repl-diskless-sync-delay", "0", "--replicaof", "127.0.0.1", "" + primary));
         }
         for (RedisServer replica : servers.subList(1, 3)) {
-            until(() -> ask(replica, "INFO replication").contains("master_link_status:up"));
+            awaitStream(servers.get(0), replica);
         }
         for (int port : ports) {
             // They are told of each other. Finding each other would take seconds.
@@ -57,6 +57,14 @@ final class WatchedPrimary implements AutoCloseable {
                     askSentinel(sentinel, "SENTINEL REPLICAS shop").split("master-link-status\\s+\\$2\\s+ok", -1).length
                             == 3);
         }
+    }
+
+    /** After a full sync a replica calls its link up, but may get no writes for another second. */
+    static void awaitStream(RedisServer primary, RedisServer replica) throws IOException {
+        until(() -> ask(replica, "INFO replication").contains("master_link_status:up"));
+        ask(primary, "SET probe 1");
+        until(() -> ask(replica, "EXISTS probe").equals(":1\r\n"));
+        ask(primary, "DEL probe");
     }
 
     private static String id(int port) {
