@@ -1,7 +1,6 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -11,7 +10,6 @@ import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Plan;
@@ -20,17 +18,13 @@ import dev.clockwise.router.route.Redirect;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -52,8 +46,6 @@ final class Transaction {
 
     /** About what remembering a key or a command costs beside its bytes. */
     private static final int OVERHEAD = 48;
-
-    private static final String DISCARDED = "EXECABORT Transaction discarded because of previous errors.";
 
     record Queued(@SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
 
@@ -324,7 +316,7 @@ final class Transaction {
             }
             Node at = spoiled ? null : node(table);
             if (spoiled) {
-                command.pending.error(DISCARDED);
+                command.pending.error(Exec.DISCARDED);
             } else if (moved && watching) {
                 command.answer(RespWriter::nothingOfArray);
             } else if (moved) {
@@ -339,7 +331,7 @@ final class Transaction {
                 send(connected(planner.anyNode()), command, table);
             }
         } catch (RefusedException refused) {
-            command.pending.error(DISCARDED + " " + refused.error());
+            command.pending.error(Exec.DISCARDED + " " + refused.error());
         }
         reset();
     }
@@ -376,7 +368,7 @@ final class Transaction {
         client.session().awaitReplies();
         split.parts.forEach((at, part) -> {
             Exec exec = new Exec(
-                    Objects.requireNonNull(connections.get(at)), last, () -> {}, true, hasScript(part.commands));
+                    client, executor.redirects, Objects.requireNonNull(connections.get(at)), last, () -> {}, true);
             exec.part = takers.get(at);
             exec.sendBehind(part.commands);
         });
@@ -387,19 +379,16 @@ final class Transaction {
         opening.clear();
     }
 
-    private static boolean hasScript(List<Queued> commands) {
-        return commands.stream().anyMatch(each -> each.spec().isScript());
-    }
-
     /** Sends all from MULTI to EXEC. */
     private void send(NodeConnection to, Command last, RoutingTable table) {
         List<Queued> commands = queued;
         Exec exec = new Exec(
+                client,
+                executor.redirects,
                 to,
                 last,
                 executor.replicated.after(client, last.pending, table, to, written),
-                !switched,
-                hasScript(commands));
+                !switched);
         if (executor.redirects != null && !watching) {
             exec.again = restoring(last);
         }
@@ -429,164 +418,6 @@ final class Transaction {
                 exec.request.release();
             }
         };
-    }
-
-    /** An EXEC on its way. Its reply gives the connection back. */
-    private final class Exec extends RelayedCall {
-        private final NodeConnection to;
-        private final Command command;
-        private final PendingReply pending;
-        private final Runnable replicate;
-        private final boolean reusable;
-
-        /** The error of a script can hold line ends, and then more bytes follow the reply. */
-        private final boolean scripted;
-
-        /** The places of HSCAN, SSCAN and ZSCAN among the commands. */
-        private final BitSet scans = new BitSet(0);
-
-        /** The first error of a command before it. The client received QUEUED, so it hears of the error now. */
-        private String cause = "";
-
-        /** Whether the node has accepted MULTI. Else it has taken each command by itself. */
-        private boolean begun;
-
-        /** Sends the transaction again after a redirect; null if it was watched, or without a cluster. */
-        private @Nullable Runnable again;
-
-        /** Takes the reply in place of the client, if the transaction is split. */
-        private @Nullable Consumer<ByteBuf> part;
-
-        Exec(NodeConnection to, Command command, Runnable replicate, boolean reusable, boolean scripted) {
-            super(command.pending, InternalCommand.frame("EXEC"), false);
-            this.to = to;
-            this.command = command;
-            this.pending = command.pending;
-            this.replicate = replicate;
-            this.reusable = reusable;
-            this.scripted = scripted;
-        }
-
-        /** Sends MULTI, the commands, and this EXEC. */
-        void sendBehind(List<Queued> commands) {
-            sendBefore(InternalCommand.frame("MULTI"), CommandKind.KEYLESS);
-            for (int i = 0; i < commands.size(); i++) {
-                Queued each = commands.get(i);
-                ByteBuf frame = Unpooled.wrappedBuffer(each.frame());
-                if (each.spec().treatment() == Treatment.ELEMENT_SCAN) {
-                    scans.set(i);
-                    frame = ElementScans.forServer(to.node(), frame);
-                }
-                sendBefore(frame, each.spec().kind());
-            }
-            client.session().send(to, countedAs(CommandKind.KEYLESS));
-        }
-
-        private void end(String error) {
-            if (part == null) {
-                pending.error(error);
-            } else {
-                part.accept(client.session().error(error));
-            }
-        }
-
-        private void sendBefore(ByteBuf frame, CommandKind kind) {
-            Call call = new OwnCall(
-                    frame,
-                    reply -> {
-                        if (RedisProtocol.isError(reply)) {
-                            note(Failure.shown(
-                                    reply.toString(StandardCharsets.UTF_8).substring(1)));
-                        }
-                        begun |= cause.isEmpty();
-                    },
-                    failure -> {
-                        note(failure.error());
-                        if (!to.isClosed()) {
-                            to.abort(); // the others must not be done without it
-                        }
-                    });
-            to.send(call.countedAs(kind));
-        }
-
-        private void note(String error) {
-            cause = cause.isEmpty() ? error : cause;
-        }
-
-        @Override
-        protected void answered(ByteBuf reply) {
-            if (!(begun && RedisProtocol.isNothing(reply))) {
-                replicate.run();
-            }
-            giveBack(to, reusable && !(scripted && mayHoldError(reply)), reply);
-            if (!begun) {
-                reply.release();
-                end(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
-                        + "), so the commands may have been done one by one: allow MULTI there");
-            } else if (executor.redirects != null && isRedirected(executor.redirects, reply)) {
-                reply.release();
-            } else if (!cause.isEmpty()
-                    && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
-                reply.release();
-                end(DISCARDED + " " + cause);
-            } else if (part != null) {
-                part.accept(marked(reply));
-            } else if (scans.isEmpty()) {
-                super.answered(reply);
-            } else {
-                pending.complete(() -> ElementScans.forClient(client, to.node(), reply, scans));
-                reply.release();
-            }
-        }
-
-        /** The reply with the router's cursors. It takes the node's reply. */
-        private ByteBuf marked(ByteBuf reply) {
-            try {
-                return scans.isEmpty() ? reply.retain() : ElementScans.forClient(client, to.node(), reply, scans);
-            } catch (RuntimeException e) {
-                return client.session().error(PendingReply.NO_SUCH_REPLY);
-            } finally {
-                reply.release();
-            }
-        }
-
-        /** Handles the reply if a cluster has redirected EXEC or a command before it. Then nothing was done. */
-        private boolean isRedirected(Redirects redirects, ByteBuf reply) {
-            Redirect redirect = cause.isEmpty() ? Redirect.in(reply) : Redirect.in(cause);
-            if (redirect == null || !RedisProtocol.isError(reply)) {
-                return false;
-            }
-            if (again == null && redirect.kind() != Redirect.Kind.DOWN) {
-                Node unused = redirects.learn(redirect, to.node());
-                command.answer(RespWriter::nothingOfArray);
-            } else if (!follows(redirect)) {
-                pending.error(DISCARDED + " " + redirect.forClient());
-            }
-            return true;
-        }
-
-        private boolean follows(@Nullable Redirect redirect) {
-            return redirect != null
-                    && again != null
-                    && executor.redirects != null
-                    && executor.redirects.retry(command, redirect, to.node(), 0, again);
-        }
-
-        @Override
-        protected void failed(Failure failure) {
-            to.abort();
-            if (failure.kind() == Failure.Kind.UNKNOWN) {
-                replicate.run();
-            } else if (follows(Redirect.after(failure, false))) {
-                return;
-            }
-            note(failure.error());
-            end(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : DISCARDED + " " + cause);
-        }
-    }
-
-    private static boolean mayHoldError(ByteBuf reply) {
-        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(InternalCommand.bytes("\r\n-")), reply.slice()) >= 0;
     }
 
     /** DISCARD or UNWATCH. The reply waits until the connection is back, so that the client's next WATCH can use it. */
@@ -625,7 +456,7 @@ final class Transaction {
             to.send(new OwnCall(
                     InternalCommand.frame("UNWATCH"),
                     reply -> {
-                        giveBack(to, reusable, reply);
+                        Exec.giveBack(client, to, reusable, reply);
                         then.run();
                     },
                     failure -> {
@@ -639,14 +470,6 @@ final class Transaction {
             to.close();
         }
         then.run();
-    }
-
-    private void giveBack(NodeConnection to, boolean reusable, ByteBuf lastReply) {
-        if (RedisProtocol.isError(lastReply) || !reusable) {
-            to.close();
-        } else {
-            client.session().loop().pool().giveBack(to);
-        }
     }
 
     /** The client speaks another version of RESP from now on. The node that watches for it must do so too. */
