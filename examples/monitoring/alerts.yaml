@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: "A failover or the return of a node in {{ $labels.cluster }} cannot go on."
           description: "replication.problem in /topology says why."
-      - alert: ClockwiseMoveRunning
+      - alert: ClockwiseMoveRunning # not for a Redis Cluster
         expr: max by (cluster) (clockwise_move_running) == 1
         for: 1m
         labels: { severity: info }

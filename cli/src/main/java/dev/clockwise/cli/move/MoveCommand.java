@@ -152,6 +152,7 @@ public final class MoveCommand implements Callable<Integer> {
                         Phase.of(terminal, "reading the topology", () -> TopologySource.open(origin.withSecrets()));
                 ServerOrder embedded = new ServerOrder()) {
             replicated = source.current().replication().isPresent();
+            reported = List.of(source.current().topology());
             if (goal.cancels()) {
                 return run(origin, source, options, force ? Mover::cancelByForce : Mover::cancel);
             }

@@ -109,7 +109,7 @@ public final class Admin implements AutoCloseable {
                 return Answer.json(status, document -> document.flag("ok", status == 200));
             });
         });
-        pages.put("/explain", lane.of(new ExplainPage(served)));
+        pages.put("/explain", lane.of(new ExplainPage(served, true)));
         pages.put("/hot", lane.of(new HotPage(served)));
         pages.put("/topology", lane.of(new TopologyPage(served)));
     }
@@ -143,6 +143,8 @@ public final class Admin implements AutoCloseable {
                 LessonPages::count,
                 "/page/walk",
                 LessonPages::walk,
+                "/page/explain",
+                new ExplainPage(served, false),
                 "/page/load",
                 new LoadPage(served));
         facts.forEach((path, page) ->

@@ -23,9 +23,12 @@ final class ExplainPage implements Page {
     private static final int LONGEST_KEY = 64 << 10;
 
     private final Served served;
+    private final boolean connections;
 
-    ExplainPage(Served served) {
+    /** Without {@code connections} it takes no time from an event loop. */
+    ExplainPage(Served served, boolean connections) {
         this.served = served;
+        this.connections = connections;
     }
 
     @Override
@@ -37,7 +40,7 @@ final class ExplainPage implements Page {
         int copies = query.whole("copies", table.topology().replicas(), Topology.MAX_REPLICAS);
         Explanation explanation = table.placement().explain(key, copies);
         Map<String, NodeFacts> facts = new HashMap<>();
-        for (NodeFacts each : NodeFacts.of(cluster, table)) {
+        for (NodeFacts each : connections ? NodeFacts.of(cluster, table) : NodeFacts.byHealth(cluster, table)) {
             facts.put(each.node().id(), each);
         }
         List<NodeFacts> states = explanation.owners().stream()

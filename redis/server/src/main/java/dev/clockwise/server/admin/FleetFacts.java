@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unavailable the share of keys without a reachable in-sync copy; 0 without replication
  * @param flows what the move under way moves; null without one, and after its switch
- * @param report what its mover reports
+ * @param seen what one of the nodes reports
  */
 record FleetFacts(
         ServedCluster cluster,
@@ -21,7 +21,7 @@ record FleetFacts(
         List<Row> rows,
         double unavailable,
         @Nullable Flows flows,
-        Optional<MoveReport> report,
+        FleetProbe.Seen seen,
         List<KeyFacts> keys) {
 
     /** Fewer commands say nothing about balance. */
@@ -29,6 +29,9 @@ record FleetFacts(
 
     /** From so many times its share on, a node is listed before the others. */
     private static final double BUSY = 1.5;
+
+    /** From this part of its commands on, a node's errors are reported. Applications cause a few themselves. */
+    private static final double ERRING = 0.1;
 
     /** One node, with its share of the keys. */
     record Row(NodeFacts facts, double share, NodeHistory.Figures figures, FleetProbe.@Nullable Size size) {
@@ -39,6 +42,16 @@ record FleetFacts(
 
         boolean isDown() {
             return !facts.isUp();
+        }
+
+        boolean isReturning() {
+            return facts.status().state() == NodeState.RETURNING;
+        }
+
+        boolean isErring() {
+            return !isDown()
+                    && figures.commands() >= LEAST_COMMANDS / 2
+                    && figures.errorRate() >= ERRING * figures.rate();
         }
 
         boolean isOutOfSync() {
@@ -66,7 +79,10 @@ record FleetFacts(
     /** The higher, the earlier a node is listed. It is coarse, so that rows keep their order. */
     static int trouble(Row row, long all) {
         Double times = times(row, all);
-        if (row.isDown() || row.isOutOfSync() || row.facts().status().state() == NodeState.SUSPECT) {
+        if (row.isDown()
+                || row.isOutOfSync()
+                || row.isErring()
+                || row.facts().status().state() == NodeState.SUSPECT) {
             return row.isDown() ? 2000 : 1000;
         }
         // A small share gets few commands, and so its ratio is mostly chance.
@@ -74,8 +90,25 @@ record FleetFacts(
         return times != null && busy ? (int) Math.min(999, times) : 0;
     }
 
+    /** What the mover of the move under way reports. */
+    Optional<MoveReport> report() {
+        return seen.move();
+    }
+
     boolean isMoving() {
-        return table.isMoving() || report.isPresent();
+        return table.isMoving() || report().isPresent();
+    }
+
+    /** Whether a node has listed its clients, and no mover was among them. */
+    boolean lacksMover() {
+        return seen.listed() && report().isEmpty();
+    }
+
+    /** Whether so many copies are lost that a key may have too few for a write. */
+    boolean lacksQuorum() {
+        int copies = Math.min(table.revision().storedReplicas(), table.active().size());
+        long lost = rows.stream().filter(row -> row.facts().isLostCopy()).count();
+        return copies - lost < cluster.fleet().options().replication().quorum(copies);
     }
 
     /** About how many keys the refill of a node brings; 0 if that is unknown. */

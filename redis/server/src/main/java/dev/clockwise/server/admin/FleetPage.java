@@ -86,7 +86,7 @@ final class FleetPage implements Page, AutoCloseable {
         Map<String, Double> shares = new HashMap<>();
         balance.nodes()
                 .forEach(each -> shares.put(each.node().id(), each.share().toDouble()));
-        Optional<MoveReport> report = watch.probe.move();
+        FleetProbe.Seen seen = watch.probe.seen();
         FleetFacts fleet = new FleetFacts(
                 cluster,
                 table,
@@ -98,8 +98,8 @@ final class FleetPage implements Page, AutoCloseable {
                                 watch.probe.size(node.node())))
                         .toList(),
                 cluster.unavailable().share(table, nodes),
-                watch.flows(table, report),
-                report,
+                watch.flows(table, seen.move()),
+                seen,
                 KeyFacts.of(cluster, MOST_KEYS));
         return Answer.json(200, json -> {
             json.text("cluster", cluster.name())
@@ -121,7 +121,7 @@ final class FleetPage implements Page, AutoCloseable {
             nodes(json, fleet);
             work(json, fleet);
             hotKeys(json, fleet);
-            routers(json, fleet, watch.probe.routers());
+            routers(json, fleet, seen.routers());
             history(json, watch.probe.history());
         });
     }

@@ -42,11 +42,22 @@ final class FleetProbe implements AutoCloseable {
     /** What a server holds. {@code limit} is its {@code maxmemory}, or 0. */
     record Size(long keys, long bytes, long limit) {}
 
+    /**
+     * What one node reports of the whole fleet.
+     *
+     * @param listed whether it has listed its clients
+     * @param routers those that are connected to it
+     * @param move the report of a mover that is at work
+     * @param clusterDown whether it belongs to a Redis Cluster that serves no slot
+     */
+    record Seen(boolean listed, List<Routers.Seen> routers, Optional<MoveReport> move, boolean clusterDown) {
+        static final Seen NOTHING = new Seen(false, List.of(), Optional.empty(), false);
+    }
+
     private final ServedCluster cluster;
     private final Map<String, Size> sizes = new ConcurrentHashMap<>();
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
-    private volatile List<Routers.Seen> routers = List.of();
-    private volatile Optional<MoveReport> move = Optional.empty();
+    private volatile Seen seen = Seen.NOTHING;
     private volatile List<HistoryEntry> history = List.of();
     private @Nullable Probes probes;
     private CompletableFuture<?> listing = CompletableFuture.completedFuture(null);
@@ -123,11 +134,21 @@ final class FleetProbe implements AutoCloseable {
     }
 
     private CompletableFuture<?> askClients(Probes open, RoutingTable table, Node node) {
-        return open.ask(node, "CLIENT", "LIST").whenComplete((reply, problem) -> {
-            String clients = problem == null ? reply.toString() : "";
-            routers = List.copyOf(new TreeMap<>(Routers.in(clients, node, table.revision())).values());
-            move = MoveReport.in(clients);
-        });
+        CompletableFuture<String> state =
+                table.isCluster() ? text(open.ask(node, "CLUSTER", "INFO")) : CompletableFuture.completedFuture("");
+        return text(open.ask(node, "CLIENT", "LIST"))
+                .thenAcceptBoth(
+                        state,
+                        (clients, info) -> seen = new Seen(
+                                !clients.isEmpty(),
+                                List.copyOf(new TreeMap<>(Routers.in(clients, node, table.revision())).values()),
+                                MoveReport.in(clients),
+                                info.contains("cluster_state:fail")));
+    }
+
+    /** Empty after a failure. */
+    private static CompletableFuture<String> text(CompletableFuture<Value> reply) {
+        return reply.handle((value, problem) -> problem == null ? value.toString() : "");
     }
 
     /** Lets go of its thread and connections if no page has asked lately. */
@@ -144,8 +165,7 @@ final class FleetProbe implements AutoCloseable {
             listing = CompletableFuture.completedFuture(null);
             asked.clear();
             sizes.clear();
-            routers = List.of();
-            move = Optional.empty();
+            seen = Seen.NOTHING;
         }
     }
 
@@ -154,14 +174,8 @@ final class FleetProbe implements AutoCloseable {
         return sizes.get(node.id());
     }
 
-    /** The routers that are connected to one of the nodes. */
-    List<Routers.Seen> routers() {
-        return routers;
-    }
-
-    /** The report of a mover that is at work. */
-    Optional<MoveReport> move() {
-        return move;
+    Seen seen() {
+        return seen;
     }
 
     /** The last versions, the oldest first. */

@@ -35,12 +35,12 @@ record Flows(double moved, Method method, List<Part> parts) {
                         .toList());
     }
 
-    /** Those of a cluster, as its mover reports them. */
+    /** Those of a cluster, as its mover reports them. A report names only some flows, but counts all slots. */
     static Flows of(MoveReport report) {
         List<Part> parts = report.flows().stream()
                 .map(slots -> new Part(slots.from(), slots.to(), (double) slots.count() / ClusterView.SLOTS))
                 .toList();
-        return new Flows(parts.stream().mapToDouble(Part::share).sum(), Method.EXACT, parts);
+        return new Flows((double) report.total() / ClusterView.SLOTS, Method.EXACT, parts);
     }
 
     /** Writes them as fields of the object that is open. */

@@ -1,9 +1,7 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.server.admin.FleetFacts.Row;
 import dev.clockwise.server.hot.KeyLoad;
 import dev.clockwise.topology.FixedTopologySource;
@@ -48,11 +46,13 @@ record Headline(
     static List<Headline> of(FleetFacts fleet) {
         List<Headline> all = Stream.of(
                         stuck(fleet),
-                        down(fleet),
+                        Outage.of(fleet),
                         store(fleet),
                         outOfSync(fleet),
                         move(fleet),
                         suspect(fleet),
+                        errors(fleet),
+                        returning(fleet),
                         hot(fleet))
                 .flatMap(Optional::stream)
                 .sorted(Comparator.comparing(Headline::level))
@@ -68,7 +68,7 @@ record Headline(
         return "clockwise " + verb + " -t " + Wording.shell(name);
     }
 
-    private static List<Row> rows(FleetFacts fleet, Predicate<Row> which) {
+    static List<Row> rows(FleetFacts fleet, Predicate<Row> which) {
         return fleet.rows().stream()
                 .filter(row -> row.node().isActive())
                 .filter(which)
@@ -79,11 +79,11 @@ record Headline(
         return Wording.cut(Wording.plain(row.node().id()), LONGEST_ID);
     }
 
-    private static String who(List<Row> rows, String one, String several) {
+    static String who(List<Row> rows, String one, String several) {
         return rows.size() == 1 ? id(rows.get(0)) + " " + one : Wording.count(rows.size()) + " nodes " + several;
     }
 
-    private static String cause(Row row) {
+    static String cause(Row row) {
         String why = Wording.cut(row.facts().status().why(), 110);
         return "Cause: " + why + ". ";
     }
@@ -113,92 +113,6 @@ record Headline(
                         command(fleet.cluster(), "move") + " --cancel"));
     }
 
-    private static Optional<Headline> down(FleetFacts fleet) {
-        List<Row> down = rows(fleet, Row::isDown);
-        if (down.isEmpty()) {
-            return fleet.unavailable() == 0
-                    ? Optional.empty()
-                    : Optional.of(lost(fleet, "No copy is in sync", "", null));
-        }
-        Row first = down.stream()
-                .min(Comparator.comparing(row -> row.figures().since()))
-                .orElseThrow();
-        String who = who(down, "is down", "are down");
-        Instant since = first.figures().since();
-        String share = Wording.percent(down.stream().mapToDouble(Row::share).sum());
-        if (fleet.unavailable() > 0) {
-            return Optional.of(lost(fleet, who, cause(first), since));
-        }
-        if (fleet.table().revision().storedReplicas() > 1) {
-            String problem = fleet.cluster().router().replication().problem();
-            return Optional.of(new Headline(
-                    problem == null ? Level.WARNING : Level.FAILING,
-                    "down",
-                    who + ". Replicas serve.",
-                    cause(first) + "They stand in for " + share + " of the keys. "
-                            + (problem == null
-                                    ? "Start it again, and it is refilled. Or replace it."
-                                    : "Writes may fail: " + problem + "."),
-                    since,
-                    command(fleet.cluster(), "move") + " --replace " + newAddress(first)));
-        }
-        if (fleet.cluster().fleet().options().policy() == FailurePolicy.REROUTE) {
-            return Optional.of(new Headline(
-                    Level.WARNING,
-                    "down",
-                    who + ". " + share + " of keys are cold.",
-                    cause(first) + "Other nodes stand in without its data. Start it again, or give it an empty server.",
-                    since,
-                    replacement(fleet, first)));
-        }
-        String title = who + ". " + share + " of keys fail.";
-        if (fleet.table().isCluster()) {
-            return Optional.of(new Headline(
-                    Level.FAILING,
-                    "down",
-                    title,
-                    cause(first)
-                            + "The cluster promotes its replica after cluster-node-timeout. Without one, start it again.",
-                    since,
-                    command(fleet.cluster(), "check")));
-        }
-        return Optional.of(
-                NodeAddress.of(first.node()).group() != null
-                        ? new Headline(
-                                Level.FAILING,
-                                "down",
-                                title,
-                                cause(first)
-                                        + "Its Sentinels should promote a replica. If they do not, see their logs.",
-                                since,
-                                "")
-                        : new Headline(
-                                Level.FAILING,
-                                "down",
-                                title,
-                                cause(first) + "Start its server again. If its data is lost, give it an empty one.",
-                                since,
-                                replacement(fleet, first)));
-    }
-
-    private static Headline lost(FleetFacts fleet, String what, String cause, @Nullable Instant since) {
-        return new Headline(
-                Level.FAILING,
-                "down",
-                what + ". " + Wording.percent(fleet.unavailable()) + " of keys fail.",
-                cause + "These keys have no in-sync copy. Start the servers again. If their data is lost, recover.",
-                since,
-                command(fleet.cluster(), "recover"));
-    }
-
-    private static String replacement(FleetFacts fleet, Row row) {
-        return command(fleet.cluster(), "plan") + " --address " + newAddress(row) + " --apply";
-    }
-
-    private static String newAddress(Row row) {
-        return Wording.shell(row.node().id() + "=redis://HOST:PORT");
-    }
-
     private static Optional<Headline> store(FleetFacts fleet) {
         String away = fleet.cluster().fleet().storeAway();
         String why = away != null ? away : fleet.cluster().fleet().refusal();
@@ -224,6 +138,18 @@ record Headline(
         String problem = fleet.cluster().router().replication().problem();
         if (behind.isEmpty()) {
             return Optional.empty();
+        }
+        if (fleet.lacksQuorum() && fleet.unavailable() == 0) {
+            return Optional.of(new Headline(
+                    Level.FAILING,
+                    "out-of-sync",
+                    who(behind, "is out of sync.", "are out of sync.") + " Writes may fail.",
+                    "A write needs minInSync copies in sync. "
+                            + (problem == null
+                                    ? "Wait for the refill, or lower that setting."
+                                    : "No refill can begin: " + problem + "."),
+                    null,
+                    command(fleet.cluster(), "topology routers")));
         }
         return Optional.of(
                 refilled.isEmpty()
@@ -266,11 +192,11 @@ record Headline(
                 Level.WORKING,
                 "move",
                 title,
-                fleet.report().isPresent()
-                        ? text
-                        : text + " No mover reports its progress. If it has died, run it again or cancel.",
+                fleet.lacksMover()
+                        ? text + " No mover reports its progress. If it has died, run it again or cancel."
+                        : text,
                 null,
-                fleet.report().isPresent() ? "" : command(fleet.cluster(), "move") + " --cancel"));
+                fleet.lacksMover() ? command(fleet.cluster(), "move") + " --cancel" : ""));
     }
 
     private static Optional<Headline> suspect(FleetFacts fleet) {
@@ -284,6 +210,36 @@ record Headline(
                         cause(first) + "It counts as down after "
                                 + fleet.cluster().fleet().options().checks().bad() + " in a row.",
                         first.figures().since(),
+                        ""));
+    }
+
+    private static Optional<Headline> errors(FleetFacts fleet) {
+        List<Row> erring = rows(fleet, Row::isErring);
+        return erring.stream()
+                .findFirst()
+                .map(first -> new Headline(
+                        Level.WARNING,
+                        "errors",
+                        who(erring, "answers with errors.", "answer with errors."),
+                        Wording.percent(Math.min(
+                                        1,
+                                        first.figures().errorRate()
+                                                / first.figures().rate())) + " of the commands at " + id(first)
+                                + " get an error. Check its memory, and INFO errorstats there.",
+                        null,
+                        ""));
+    }
+
+    private static Optional<Headline> returning(FleetFacts fleet) {
+        List<Row> back = rows(fleet, Row::isReturning);
+        return back.stream()
+                .findFirst()
+                .map(first -> new Headline(
+                        Level.WORKING,
+                        "returning",
+                        who(back, "is coming back.", "are coming back."),
+                        "It answers again. Other nodes stand in until its old values are deleted.",
+                        null,
                         ""));
     }
 

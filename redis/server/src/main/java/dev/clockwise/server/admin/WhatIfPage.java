@@ -33,11 +33,12 @@ final class WhatIfPage implements Page {
         if (!change.matches("add|remove|weight")) {
             throw new BadQueryException("change must be add, remove or weight (was " + Wording.quoted(change) + ")");
         }
+        String node = Objects.requireNonNullElse(query.text("node"), "");
         try {
             return planned(
                     cluster,
                     change,
-                    Objects.requireNonNullElse(query.text("node"), ""),
+                    change.equals("add") ? node.strip() : node,
                     Objects.requireNonNullElse(query.text("weight"), "1"));
         } catch (IllegalArgumentException refused) {
             // What a person has typed is no fault of the request.
@@ -91,11 +92,11 @@ final class WhatIfPage implements Page {
                 throw new IllegalArgumentException(
                         "node " + Wording.quoted(id) + " is in the fleet already: choose another id");
             }
-            if (!id.matches(table.isCluster() ? "[^,=\\s]+:[0-9]+" : "[^,=]+")) {
+            if (!id.matches(table.isCluster() ? "[^,=\\s]+:[0-9]+" : "[^,=;|'\"\\[\\]\\s\\p{Z}]+")) {
                 throw new IllegalArgumentException(
                         table.isCluster()
                                 ? "write the new node as HOST:PORT"
-                                : "give the new node an id without , and =");
+                                : "give the new node an id without blanks, quotes, brackets and , = ; |");
             }
             Node joiner = Node.of(id).withWeight(weight);
             return topology.node(id).isPresent()

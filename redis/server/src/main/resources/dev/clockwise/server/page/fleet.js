@@ -35,7 +35,7 @@ const actions = {
   find: oneAtATime(async key => {
     const { cluster } = view;
     view.key = key;
-    const found = key ? await question('../explain', { key }) : undefined;
+    const found = key ? await question('explain', { key }) : undefined;
     if (view.cluster === cluster) view.found = found;
     draw();
   }),

@@ -39,6 +39,7 @@ class AdminPageTest {
             "/page/walk?key=k",
             "/page/load",
             "/page/fleet",
+            "/page/explain?key=k",
             "/page/whatif?change=add&node=b");
 
     private final HttpClient client =
@@ -154,6 +155,20 @@ class AdminPageTest {
     void badQuestionsAreTold(String target, String line) throws Exception {
         assertThat(fleet.get("/page/" + target).statusCode()).isEqualTo(400);
         assertThat(fleet.json("/page/" + target).get("error").asString()).contains(line);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            add&node=%20b%20         | command | --add b --address b=redis://HOST:PORT
+            add&node=$(b)&weight=2   | command | --add '$(b)=2'
+            add&node=cache%205       | problem | without blanks
+            add&node=a%3Bb           | problem | without blanks
+            weight&node=a&weight=2   | command | --weight a=2
+            remove&node=a            | problem | no node would own a key
+            """)
+    void aPlanGivesOnlyCommandsThatMeanTheSame(String change, String field, String text) throws Exception {
+        assertThat(fleet.json("/page/whatif?change=" + change).get(field).asString())
+                .contains(text);
     }
 
     @Test
