@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.server.Server;
 import dev.clockwise.server.document.ServerDocument;
@@ -11,12 +12,15 @@ import dev.clockwise.testkit.TestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers with TLS and default settings demand a client certificate. */
 @Tag("long")
+@ExtendWith(StateFolder.class)
 class ClientCertificateTest {
 
     private static final Path FILES =
@@ -24,8 +28,8 @@ class ClientCertificateTest {
     private static final String CERTIFICATE = FILES.resolve("server.crt").toString();
     private static final String KEY = FILES.resolve("server.key").toString();
 
-    private static RedisServer server(int tlsPort) throws Exception {
-        return RedisServer.start(
+    private static RedisServer server(int tlsPort, String... more) throws Exception {
+        Stream<String> options = Stream.of(
                 "--tls-port",
                 "" + tlsPort,
                 "--tls-cert-file",
@@ -36,12 +40,13 @@ class ClientCertificateTest {
                 CERTIFICATE,
                 "--maxmemory",
                 "100mb");
+        return RedisServer.start(Stream.concat(options, Stream.of(more)).toArray(String[]::new));
     }
 
-    private static Server router(Path folder, String fields) throws Exception {
+    private static Server router(Path folder, String topology, String fields) throws Exception {
         return Server.start(ServerDocument.parse(
-                "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: t.yaml, nodes: { tls: { ca: "
-                        + CERTIFICATE + fields + " } } }]\n",
+                "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '"
+                        + topology + "', nodes: { tls: { ca: " + CERTIFICATE + fields + " } } }]\n",
                 folder.resolve("server.yaml")));
     }
 
@@ -53,6 +58,35 @@ class ClientCertificateTest {
         return CommandRun.of(line.split(" ", -1));
     }
 
+    private static RedisServer member(int tlsPort, int busPort) throws Exception {
+        return server(tlsPort, "--cluster-enabled", "yes", "--tls-cluster", "yes", "--cluster-port", "" + busPort);
+    }
+
+    @Test
+    void aRedisClusterIsServedAndMoved(@TempDir Path folder) throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-port");
+        List<Integer> ports = FreePorts.take(4);
+        String name = "cluster://127.0.0.1:" + ports.get(0) + "?tls=true";
+        try (RedisServer first = member(ports.get(0), ports.get(1));
+                RedisServer second = member(ports.get(2), ports.get(3));
+                TestClient direct = first.connect();
+                TestClient joiner = second.connect()) {
+            direct.ask("CLUSTER ADDSLOTSRANGE 0 16383");
+            await().until(() -> direct.ask("CLUSTER INFO").contains("cluster_state:ok"));
+            try (Server router = router(folder, name, ", certificate: " + CERTIFICATE + ", key: " + KEY);
+                    TestClient talk = talk(router)) {
+                // The first key is in slot 0, and the second in slot 16383.
+                assertThat(talk.ask("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
+                CommandRun move =
+                        run("move --yes -t " + name + " --add 127.0.0.1:" + ports.get(2) + "=0.001 --nodes-ca "
+                                + CERTIFICATE + " --nodes-certificate " + CERTIFICATE + " --nodes-key " + KEY);
+                assertThat(move.code()).as(move.text() + move.err()).isZero();
+                assertThat(joiner.ask("DBSIZE")).isEqualTo(":1\r\n");
+                assertThat(talk.ask("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
+            }
+        }
+    }
+
     @Test
     void theRouterMoveAndAuditShowOne(@TempDir Path folder) throws Exception {
         List<Integer> ports = FreePorts.take(2);
@@ -61,7 +95,7 @@ class ClientCertificateTest {
                 "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + ports.get(0) + "' }]\n");
         try (RedisServer first = server(ports.get(0));
                 RedisServer second = server(ports.get(1))) {
-            try (Server router = router(folder, "");
+            try (Server router = router(folder, "t.yaml", "");
                     TestClient talk = talk(router)) {
                 await().untilAsserted(() ->
                         assertThat(talk.ask("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
@@ -72,7 +106,7 @@ class ClientCertificateTest {
                             .err())
                     .contains("the key is not that of the certificate");
             trust += " --nodes-key " + KEY;
-            try (Server router = router(folder, ", certificate: " + CERTIFICATE + ", key: " + KEY);
+            try (Server router = router(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
                     TestClient talk = talk(router)) {
                 assertThat(talk.ask("SET k v")).isEqualTo("+OK\r\n");
                 CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + trust);

@@ -192,6 +192,18 @@ class ClusterMoveTest {
     }
 
     @Test
+    void theOnlyServerInTheNameLeavesAndReturns() throws Exception {
+        try (LocalRedis joiner = cluster.spare()) {
+            run(0, "move", "--yes --add " + server(joiner) + "=0.001");
+            String move = "move --yes -t cluster://:" + PASSWORD + "@" + server(joiner);
+            CommandRun.expecting(0, move + " --remove " + server(joiner));
+            CommandRun.expecting(0, move + " --reverse");
+            assertThat(view(joiner).self().slotCount()).isPositive();
+            run(0, "move", "--yes --reverse");
+        }
+    }
+
+    @Test
     void aSecondMoverIsRefusedAndCancelEndsTheFirst() {
         fill(4000);
         CompletableFuture<CommandRun> slow = CompletableFuture.supplyAsync(

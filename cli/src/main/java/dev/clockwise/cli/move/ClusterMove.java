@@ -65,6 +65,11 @@ final class ClusterMove {
         WeightChange change = options.ofCluster();
         Optional<ClusterRecord> last = ClusterRecord.read(file);
         return Cluster.visit(origin.withSecrets(), settings.nodes(), cluster -> {
+            last.map(ClusterRecord::goal)
+                    .filter(goal -> options.cancels()
+                            || options.reverses()
+                            || goal.words().equals(change.words()))
+                    .ifPresent(goal -> cluster.alsoAsk(goal.replicas().keySet()));
             if (options.cancels()) {
                 ClusterMover mover =
                         ClusterMover.cancelling(last.map(ClusterRecord::goal).orElse(null), cluster, report);

@@ -1,5 +1,7 @@
 package dev.clockwise.server;
 
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.Compatibility;
@@ -47,18 +49,27 @@ public final class Server implements AutoCloseable {
         return start(document, RouterSources::open);
     }
 
-    /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology. The server closes them. */
+    /** Like {@link #start(ServerDocument)}, but {@code sources} opens each topology that is no Redis Cluster. The server closes them. */
     public static Server start(ServerDocument document, Function<String, TopologySource> sources) throws IOException {
         Server server = new Server(Threads.start(document.threads()));
         try {
             for (Cluster cluster : document.clusters()) {
-                server.add(cluster, sources.apply(cluster.topology()));
+                server.add(cluster, open(cluster, sources));
             }
             return server;
         } catch (IOException | RuntimeException e) {
             server.close();
             throw e;
         }
+    }
+
+    /** A Redis Cluster is read from its nodes, so it needs their TLS files. */
+    private static TopologySource open(Cluster cluster, Function<String, TopologySource> sources) throws IOException {
+        if (!ClusterAddress.isName(cluster.topology())) {
+            return sources.apply(cluster.topology());
+        }
+        NodeOptions nodes = nodes(cluster);
+        return ClusterSource.open(cluster.topology(), given -> nodes);
     }
 
     private void add(Cluster cluster, TopologySource source) throws IOException {

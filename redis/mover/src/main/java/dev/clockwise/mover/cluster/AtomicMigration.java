@@ -1,5 +1,6 @@
 package dev.clockwise.mover.cluster;
 
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.wire.resp.Value;
 import java.util.HashMap;
@@ -13,6 +14,9 @@ import java.util.stream.Stream;
 final class AtomicMigration {
     /** Each migration forks the source, so ranges are long. */
     private static final int SLOTS = 1024;
+
+    /** So often a round asks a server to cancel. */
+    private static final int CANCELS = 60;
 
     private static final String VALKEY = "cluster|migrateslots";
     private static final String REDIS = "cluster|migration";
@@ -79,9 +83,13 @@ final class AtomicMigration {
     /** Waits until a node drives no migration, and cancels them if the move is stopped. Tells whether it has found one. */
     boolean await(ClusterMember node) {
         boolean found = false;
+        int cancels = 0;
         while (isBusy(node)) {
             found = true;
             if (pace.isStopped()) {
+                if (++cancels > CANCELS) {
+                    throw MoveException.retryable(node.server() + " does not end its migration");
+                }
                 // It may be too late for that.
                 cluster.attempt(
                         node.server(),

@@ -45,6 +45,7 @@ public final class Cluster {
     private final Nodes nodes;
     private final Map<String, AsyncNodeClient> lines = new HashMap<>();
     private List<ClusterMember> members = List.of();
+    private List<String> formerMembers = List.of();
     private String clientName = "";
 
     private Cluster(ClusterAddress address, UnaryOperator<NodeOptions> options) {
@@ -66,6 +67,11 @@ public final class Cluster {
         } finally {
             cluster.nodes.close();
         }
+    }
+
+    /** These servers are asked if no server in the cluster's name is a member. A move may have removed those. */
+    public void alsoAsk(Collection<String> servers) {
+        formerMembers = List.copyOf(servers);
     }
 
     ClusterAddress address() {
@@ -123,7 +129,8 @@ public final class Cluster {
     }
 
     private ClusterView firstView(Map<String, ClusterView> answers, Map<String, String> silent) {
-        for (String seed : address.seeds()) {
+        for (String seed :
+                Stream.concat(address.seeds().stream(), formerMembers.stream()).toList()) {
             askViews(List.of(seed), answers, silent);
             ClusterView view = answers.get(seed);
             if (view != null && view.members().stream().anyMatch(member -> member.slotCount() > 0)) {

@@ -21,12 +21,6 @@ import org.jspecify.annotations.Nullable;
  * killed anywhere, and a failover needs no rule of its own. For one use. Only {@link #stop} is thread-safe.
  */
 public final class ClusterMover {
-    /** A failover takes the node timeout, 15 s by default, and four times that if the first election fails. */
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-
-    private static final Duration PATIENCE_WHEN_STOPPED = Duration.ofSeconds(15);
-    private static final Duration SILENCE = Duration.ofSeconds(4);
-
     /** Hears of a move, on the thread that runs it. */
     public interface Listener {
         /** So much has moved in all. */
@@ -140,8 +134,7 @@ public final class ClusterMover {
     /** Runs until the goal is reached, the move is stopped, or nothing has moved for 90 s. */
     public Result run() {
         long start = System.nanoTime();
-        long stuckSince = start;
-        long work = -1;
+        Patience patience = new Patience(start);
         while (true) {
             String problem = "the nodes do not carry out what they accept";
             try {
@@ -157,15 +150,11 @@ public final class ClusterMover {
                 alone = false;
                 Pace.nap();
             }
-            if (work != pace.slots() + pace.keys()) {
-                work = pace.slots() + pace.keys();
-                stuckSince = System.nanoTime();
-            }
-            Duration stuck = Duration.ofNanos(System.nanoTime() - stuckSince);
-            if (stuck.compareTo(pace.wasStopped() ? PATIENCE_WHEN_STOPPED : PATIENCE) > 0) {
+            patience.afterRound(System.nanoTime(), pace.slots() + pace.keys(), pace.wasStopped());
+            if (patience.isOver()) {
                 return result(End.FAILED, start, problem);
             }
-            if (stuck.compareTo(SILENCE) > 0) {
+            if (patience.isTried()) {
                 note("waiting: " + problem);
             }
         }

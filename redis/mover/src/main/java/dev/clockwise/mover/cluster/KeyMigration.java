@@ -9,6 +9,7 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,10 +22,12 @@ final class KeyMigration {
     private static final int KEYS = 100;
 
     private static final int SLOTS = 512;
-    private static final int MIGRATE_MILLIS = 10_000;
+    private static final long MIGRATE_MILLIS = 10_000;
+    private static final String NODE_TIMEOUT = "cluster-node-timeout";
 
     private final Cluster cluster;
     private final Pace pace;
+    private final Map<String, Long> timeouts = new HashMap<>();
 
     KeyMigration(Cluster cluster, Pace pace) {
         this.cluster = cluster;
@@ -95,7 +98,7 @@ final class KeyMigration {
         String host = target.ip().isEmpty() ? address.host() : target.ip();
         // The word between the two spaces is the empty key, which stands for KEYS.
         List<byte[]> command = new ArrayList<>(
-                Cluster.words("MIGRATE " + host + " " + target.port() + "  0 " + MIGRATE_MILLIS + option));
+                Cluster.words("MIGRATE " + host + " " + target.port() + "  0 " + timeout(source) + option));
         if (address.password() != null) {
             Stream.of("AUTH2", Objects.requireNonNullElse(address.user(), "default"), address.password())
                     .forEach(word -> command.add(word.getBytes(UTF_8)));
@@ -103,6 +106,15 @@ final class KeyMigration {
         command.addAll(Cluster.words("KEYS"));
         keys.forEach(key -> command.add(Cluster.bytes(key)));
         return cluster.attempt(source.server(), command);
+    }
+
+    /** A source stands still while its target is silent. The cluster must not take it for dead meanwhile. */
+    private long timeout(ClusterMember source) {
+        return timeouts.computeIfAbsent(source.server(), server -> {
+            Value setting = Cluster.map(cluster.attempt(server, Cluster.words("CONFIG GET " + NODE_TIMEOUT)))
+                    .get(NODE_TIMEOUT);
+            return Math.min(MIGRATE_MILLIS, Long.parseLong(Objects.toString(setting, "15000")) / 2);
+        });
     }
 
     /** Closes an open slot. It stays with its owner if no key has left, and else goes to the node that has those keys. */

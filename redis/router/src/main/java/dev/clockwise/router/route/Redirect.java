@@ -40,6 +40,7 @@ public record Redirect(Kind kind, String error) {
         if (error.matches("(MOVED|ASK) [0-9]+ \\S+")) {
             kind = error.startsWith("ASK") ? Kind.ASK : Kind.MOVED;
         } else if (error.equals("TRYAGAIN Multiple keys request during rehashing of slot")
+                || error.equals("UNBLOCKED the stream key no longer exists")
                 || error.startsWith("UNBLOCKED force unblock from blocking operation")) {
             kind = Kind.AGAIN;
         } else if (error.matches(

@@ -296,6 +296,18 @@ class ClusterRoutingTest {
     }
 
     @Test
+    void aBlockedConsumerFollowsItsStream() throws IOException {
+        try (TestClient consumer = fleet.talk()) {
+            pipeline("XGROUP CREATE #s g $ MKSTREAM");
+            send(consumer, "XREADGROUP GROUP g c BLOCK 0 STREAMS #s >");
+            until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
+            slot.move();
+            pipeline("XADD #s * f moved");
+            assertThat(read(consumer)).endsWith(bulk("moved"));
+        }
+    }
+
+    @Test
     void eachMessageArrivesOnceBeforeAndAfterAMove() throws IOException {
         try (TestClient channel = fleet.talk();
                 TestClient pattern = fleet.talk();
