@@ -93,7 +93,9 @@ public final class AsyncNodeClient {
 
     private MoveException refusal(String command, String error) {
         String why = failed(command, error);
-        return error.matches("(BUSY|LOADING) .*") ? MoveException.retryable(why) : new MoveException(why);
+        return error.matches("(BUSY|LOADING) .*") || error.contains("READONLY ")
+                ? MoveException.retryable(why)
+                : new MoveException(why);
     }
 
     private String failed(String command, String error) {

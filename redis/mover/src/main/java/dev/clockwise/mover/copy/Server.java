@@ -44,7 +44,7 @@ record Server(AsyncNodeClient line, Halt halt) {
             return new MoveException(
                     this + " is out of memory (OOM): raise its maxmemory, or give it a smaller weight");
         }
-        return error.startsWith("BUSY ") || error.startsWith("LOADING")
+        return error.startsWith("BUSY ") || error.startsWith("LOADING") || error.contains("READONLY ")
                 ? MoveException.retryable(why)
                 : new MoveException(why);
     }

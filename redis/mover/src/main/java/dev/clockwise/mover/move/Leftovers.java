@@ -169,11 +169,12 @@ final class Leftovers {
                 }
                 if (switched) {
                     waits.meanwhile(servers::keepAlive);
-                    TargetReplicas.await(
-                            job,
-                            servers.targets().stream()
-                                    .filter(line -> !silent.containsKey(line))
-                                    .toList());
+                    new TargetReplicas(
+                                    job,
+                                    servers.targets().stream()
+                                            .filter(line -> !silent.containsKey(line))
+                                            .toList())
+                            .await();
                 }
                 sweep(holders, known);
             }

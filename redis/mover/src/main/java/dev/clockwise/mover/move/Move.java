@@ -83,13 +83,14 @@ final class Move {
         barrier.againstMovers(begun.version()); // M2
         cleanTargets(); // M3
 
+        TargetReplicas replicas = new TargetReplicas(job, servers.targets());
         tally.step(Step.COPY);
         waits.meanwhile(this::reportAndLookAround);
         waits.await(copier.copy()); // M4
         tally.step(Step.COMPARE);
         tally.compared(waits.await(copier.compare()));
         new Durability(job).ensure(servers.sources(), servers.targets());
-        TargetReplicas.await(job, servers.targets());
+        replicas.await();
         rehearseHold();
 
         for (int holds = 1; holds <= MOST_HOLDS; holds++) {

@@ -15,23 +15,33 @@ final class TargetReplicas {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern REPLICA = Pattern.compile("ip=([^,]*),port=(\\d+),state=(\\w+),offset=(\\d{1,18}).*");
 
-    private TargetReplicas() {}
+    private final Job job;
+    private final List<AsyncNodeClient> targets;
+    private final List<Map<String, String>> before;
 
-    /** Returns when each connected replica has all that its primary has now. */
-    static void await(Job job, List<AsyncNodeClient> targets) {
+    /** Counts the replicas. A copy can overflow a replica's output buffer, and then its primary lists it no more. */
+    TargetReplicas(Job job, List<AsyncNodeClient> targets) {
+        this.job = job;
+        this.targets = targets;
+        before = job.waits().each(targets, line -> line.fields("replication"));
+    }
+
+    /** Returns when each target has as many replicas as before, and they have all that it has now. */
+    void await() {
         Waits waits = job.waits();
         List<Map<String, String>> first = waits.each(targets, line -> line.fields("replication"));
         long start = waits.nanoTime();
         for (int i = 0; i < targets.size(); i++) {
             AsyncNodeClient target = targets.get(i);
+            int expected = connected(before.get(i));
             long written = Long.parseLong(first.get(i).getOrDefault("master_repl_offset", "0"));
-            for (String late = late(first.get(i), written);
+            for (String late = late(first.get(i), written, expected);
                     !late.isEmpty();
-                    late = late(waits.await(target.fields("replication")), written)) {
+                    late = late(waits.await(target.fields("replication")), written, expected)) {
                 if (waits.since(start).compareTo(PATIENCE) > 0) {
                     giveUp(
                             job,
-                            "replica " + late + " of node " + target.node().quotedId() + " lacks the copy after "
+                            late + " of node " + target.node().quotedId() + " lacks the copy after "
                                     + PATIENCE.toSeconds() + " s");
                     break;
                 }
@@ -47,15 +57,19 @@ final class TargetReplicas {
         job.tally().note(problem);
     }
 
-    /** The address of a replica that has not acknowledged this offset; empty if there is none. */
-    private static String late(Map<String, String> info, long offset) {
+    private static int connected(Map<String, String> info) {
+        return Integer.parseInt(info.getOrDefault("connected_slaves", "0"));
+    }
+
+    /** Names a replica that has not acknowledged this offset; empty if there is none. */
+    private static String late(Map<String, String> info, long offset, int expected) {
         for (String field : info.values()) {
             Matcher replica = REPLICA.matcher(field);
             if (replica.matches()
                     && !(replica.group(3).equals("online") && Long.parseLong(replica.group(4)) >= offset)) {
-                return replica.group(1) + ":" + replica.group(2);
+                return "replica " + replica.group(1) + ":" + replica.group(2);
             }
         }
-        return "";
+        return connected(info) < expected ? "a disconnected replica" : "";
     }
 }

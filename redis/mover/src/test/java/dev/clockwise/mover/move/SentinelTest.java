@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -217,7 +218,7 @@ class SentinelTest {
                 RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + link.port());
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', first.port())));
                 TopologySource source = TopologySource.open(fleet.file())) {
-            until(() -> ask(replica, "INFO replication").contains("master_link_status:up"));
+            WatchedPrimary.awaitStream(target, replica);
             ask(first, "SET key early");
             List<String> atRemoval = new CopyOnWriteArrayList<>();
             Progress faults = new Progress() {
@@ -240,6 +241,70 @@ class SentinelTest {
 
             assertThat(outcome.problem()).isNull();
             assertThat(atRemoval).containsExactly("$4\r\nlate\r\n");
+        }
+    }
+
+    @Test
+    void aReplicaThatTheCopyHasDisconnectedIsWaitedFor() throws Exception {
+        try (RedisServer first = RedisServer.start();
+                RedisServer target = RedisServer.start("--repl-diskless-sync-delay", "0");
+                FaultProxy link = FaultProxy.start(target.port());
+                RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + link.port());
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', first.port())));
+                TopologySource source = TopologySource.open(fleet.file())) {
+            WatchedPrimary.awaitStream(target, replica);
+            ask(first, "SET key value");
+            Progress faults = new Progress() {
+                @Override
+                public void step(Step step) {
+                    if (step == Step.COPY) {
+                        become(link, Fault.REFUSING);
+                        until(() -> ask(target, "INFO replication").contains("connected_slaves:0"));
+                        CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(() -> become(link, Fault.NONE));
+                    }
+                }
+            };
+
+            Outcome outcome = move(source, fleet.topology().with(TestFleet.node('a', target.port())), faults);
+
+            assertThat(outcome.problem()).isNull();
+            assertThat(ask(replica, "GET key")).isEqualTo("$5\r\nvalue\r\n");
+        }
+    }
+
+    @Test
+    void aTargetThatIsDemotedBehindItsAddressRestartsTheCopy() throws Exception {
+        try (RedisServer first = RedisServer.start();
+                RedisServer old = RedisServer.start();
+                RedisServer successor = RedisServer.start();
+                FaultProxy address = FaultProxy.start(old.port());
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', first.port())));
+                TopologySource source = TopologySource.open(fleet.file())) {
+            ask(first, "SET key value");
+            AtomicBoolean demoted = new AtomicBoolean();
+            Progress faults = new Progress() {
+                @Override
+                public void step(Step step) {
+                    if (step == Step.COPY && !demoted.getAndSet(true)) {
+                        until(() -> ask(old, "REPLICAOF 127.0.0.1 " + successor.port())
+                                .startsWith("+OK"));
+                        address.target(successor.port());
+                    }
+                }
+            };
+
+            Outcome outcome = move(source, fleet.topology().with(TestFleet.node('a', address.port())), faults);
+
+            assertThat(outcome.problem()).isNull();
+            assertThat(ask(successor, "GET key")).isEqualTo("$5\r\nvalue\r\n");
+        }
+    }
+
+    private static void become(FaultProxy link, Fault fault) {
+        try {
+            link.become(fault);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

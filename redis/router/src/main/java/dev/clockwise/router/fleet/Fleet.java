@@ -81,7 +81,8 @@ public final class Fleet implements AutoCloseable {
         PrimaryWatch primaries = new PrimaryWatch(loops.values());
         Dialer firstDialer = null;
         for (EventLoop loop : environment.loops()) {
-            Dialer dialer = new Dialer(environment, loop, options.nodes(), doubtful, lastStep(loop, greeting));
+            Dialer dialer =
+                    new Dialer(environment, loop, options.nodes(), doubtful, lastStep(loop, primaries, greeting));
             firstDialer = firstDialer == null ? dialer : firstDialer;
             dialer.shareSentinelsOf(firstDialer);
             loops.put(loop, new FleetLoop(environment, loop, dialer, state, cluster, primaries, loops.isEmpty()));
@@ -117,11 +118,12 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** A cluster needs no fence, because its nodes redirect what is not theirs. */
-    private Handshake.Step lastStep(EventLoop loop, BiConsumer<Handshake, RoutingTable> greeting) {
+    private Handshake.Step lastStep(
+            EventLoop loop, PrimaryWatch primaries, BiConsumer<Handshake, RoutingTable> greeting) {
         ClusterFeed feed = cluster;
         if (feed == null) {
             return new Fencing(source, loop, options.nodes(), handshake -> {
-                PrimaryWatch.greet(handshake);
+                primaries.greet(handshake);
                 greeting.accept(handshake, tableOf(handshake));
             });
         }

@@ -101,7 +101,7 @@ public final class FleetLoop {
         this.dialer = dialer;
         this.state = state;
         NodeObserver health = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
-        this.observer = cluster == null ? primaries.observer(this, first, health) : health;
+        this.observer = cluster == null ? primaries.observer(this, health) : health;
         this.table = state.table();
     }
 
@@ -185,7 +185,7 @@ public final class FleetLoop {
                 why, connection -> Endpoint.of(connection.node()).equals(Endpoint.of(node)) && which.test(connection));
     }
 
-    private void disconnect(String why, Predicate<NodeConnection> which) {
+    void disconnect(String why, Predicate<NodeConnection> which) {
         Stream.concat(allShared().stream(), exclusive.stream())
                 .filter(which)
                 .toList()

@@ -60,6 +60,10 @@ final class HealthChecks implements AutoCloseable {
                 }
             }
         }
+        if (loop.cluster() == null) {
+            // The target of a move gets no command whose refusal would show a failover.
+            loop.table().joining().forEach(node -> primaries.check(loop.to(node), false));
+        }
         schedule();
     }
 

@@ -4,18 +4,15 @@ import dev.clockwise.Node;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeObserver;
-import dev.clockwise.router.node.RedisProtocol;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that a node's address leads to another server, or should: its server has become a replica, has gone silent, or has
@@ -28,20 +25,41 @@ final class PrimaryWatch {
     private final Collection<FleetLoop> loops;
     private final Set<Endpoint> asked = ConcurrentHashMap.newKeySet();
 
+    /** The run id that each address has led to last. */
+    private final Map<String, String> runs = new ConcurrentHashMap<>();
+
     /** The collection may be filled later, before any loop connects. */
     PrimaryWatch(Collection<FleetLoop> loops) {
         this.loops = loops;
     }
 
-    /** Refuses a replica. A name may lead to the old primary for a while after a failover. */
-    static void greet(Handshake handshake) {
+    /** Refuses a replica, and compares run ids. A name may lead to the old primary for a while after a failover. */
+    void greet(Handshake handshake) {
         CompletableFuture<?> unused = InternalCommand.send(
                         handshake::send, InternalCommand.frame("INFO", "replication"))
                 .thenAccept(info -> {
                     if (isReplica(info)) {
                         handshake.refuse(REPLICA);
                     }
-                });
+                })
+                .whenComplete((done, problem) -> compareRun(handshake));
+    }
+
+    private void compareRun(Handshake handshake) {
+        String now = handshake.runId();
+        if (handshake.isOver() || now.equals(Handshake.UNKNOWN_RUN)) {
+            return;
+        }
+        String before = runs.put(handshake.address().toString(), now);
+        if (before != null && !before.equals(now)) {
+            for (FleetLoop loop : loops) {
+                loop.loop()
+                        .execute(() -> loop.disconnect(
+                                "its address leads to another server now",
+                                each -> each.runId().equals(before)
+                                        && NodeAddress.of(each.node()).equals(handshake.address())));
+            }
+        }
     }
 
     private static boolean isReplica(Object info) {
@@ -76,18 +94,12 @@ final class PrimaryWatch {
         }
     }
 
-    /** Hears of the shared connections of a loop, and passes all on. Only the first loop compares run ids. */
-    NodeObserver observer(FleetLoop loop, boolean first, NodeObserver next) {
-        Map<Endpoint, String> runs = new HashMap<>();
+    /** Hears of the shared connections of a loop, and passes all on. */
+    NodeObserver observer(FleetLoop loop, NodeObserver next) {
         return new NodeObserver() {
             @Override
             public void connected(Node node) {
                 next.connected(node);
-                for (NodeConnection connection : first ? loop.shared(node) : List.<NodeConnection>of()) {
-                    if (connection.isReady() && connection.protocol() == RedisProtocol.RESP2) {
-                        compareRun(node, runs.put(Endpoint.of(node), connection.runId()), connection.runId());
-                    }
-                }
             }
 
             @Override
@@ -115,14 +127,5 @@ final class PrimaryWatch {
                 next.refused(node, why);
             }
         };
-    }
-
-    private void compareRun(Node node, @Nullable String before, String now) {
-        if (before != null && !before.equals(now) && !before.equals(Handshake.UNKNOWN_RUN)) {
-            disconnect(
-                    node,
-                    "its address leads to another server now",
-                    each -> each.runId().equals(before));
-        }
     }
 }

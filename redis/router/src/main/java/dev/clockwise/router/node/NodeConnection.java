@@ -483,7 +483,8 @@ public final class NodeConnection {
         }
         if (!closing) {
             boolean busy = why.kind() == Cause.Kind.BUSY;
-            failures = busy ? 1 : failures + 1;
+            // Each attempt asks the Sentinels, so a missed switch is found soon.
+            failures = busy || group != null ? 1 : failures + 1;
             if (busy) {
                 observer.busy(node);
             } else if (served) {

@@ -2,9 +2,11 @@ package dev.clockwise.router.node;
 
 import io.netty.channel.EventLoop;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,7 +34,7 @@ final class SentinelGroup {
     private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** If all Sentinels name another server with an old epoch for so many rounds, they were set up anew. */
+    /** If most Sentinels name another server with an old epoch for so many rounds, they were set up anew. */
     private static final int RESET_ROUNDS = 5;
 
     /** A connection to the primary. It is called in its own event loop. */
@@ -56,6 +58,10 @@ final class SentinelGroup {
     private final EventLoop loop;
     private final List<SentinelLink> links;
     private final Map<Follower, EventLoop> followers = new LinkedHashMap<>();
+
+    /** The Sentinels whose last question has failed. */
+    private final Set<SentinelLink> unheard = new HashSet<>();
+
     private volatile @Nullable Server primary;
     private boolean polling;
     private boolean held;
@@ -191,8 +197,16 @@ final class SentinelGroup {
         askedAt = loop.ticker().nanoTime();
         List<CompletableFuture<SentinelLink.Answer>> answers =
                 links.stream().map(SentinelLink::ask).toList();
-        for (CompletableFuture<SentinelLink.Answer> answer : answers) {
-            CompletableFuture<?> unused = answer.thenAccept(this::consider);
+        for (int i = 0; i < links.size(); i++) {
+            SentinelLink link = links.get(i);
+            CompletableFuture<?> unused = answers.get(i).whenComplete((answer, problem) -> {
+                if (problem == null) {
+                    unheard.remove(link);
+                    consider(answer);
+                } else if (primary != null && unheard.add(link)) {
+                    LOG.warn("a failover that this Sentinel leads can lose writes: {}", link.why(problem));
+                }
+            });
         }
         return answers;
     }
@@ -200,25 +214,22 @@ final class SentinelGroup {
     private void consider(SentinelLink.Answer answer) {
         if (answer.epoch() > epoch) {
             epoch = answer.epoch();
-            adopt(new Server(answer.host(), answer.port()));
+            adopt(answer.server());
         }
     }
 
     private void countDissent(List<CompletableFuture<SentinelLink.Answer>> answers) {
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, problem) -> {
-                    List<SentinelLink.Answer> named = problem != null
-                            ? List.of()
-                            : answers.stream()
-                                    .map(CompletableFuture::join)
-                                    .distinct()
-                                    .toList();
-                    boolean dissent = named.size() == 1
+                    List<SentinelLink.Answer> named = answers.stream()
+                            .filter(answer -> !answer.isCompletedExceptionally())
+                            .map(CompletableFuture::join)
+                            .toList();
+                    boolean agreed =
+                            named.size() > links.size() / 2 && Set.copyOf(named).size() == 1;
+                    boolean dissent = agreed
                             && (named.get(0).epoch() < epoch
-                                    || !new Server(
-                                                    named.get(0).host(),
-                                                    named.get(0).port())
-                                            .equals(primary));
+                                    || !named.get(0).server().equals(primary));
                     dissents = dissent ? dissents + 1 : 0;
                     if (dissents == RESET_ROUNDS) {
                         epoch = -1;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SentinelLink implements PushListener {
 
     /** Where a Sentinel believes the primary is. The epoch rises with each failover. */
-    record Answer(String host, int port, long epoch) {}
+    record Answer(SentinelGroup.Server server, long epoch) {}
 
     private final NodeAddress address;
     private final String name;
@@ -75,7 +75,8 @@ final class SentinelLink implements PushListener {
         List<String> fields = words(master);
         List<String> at = words(server);
         return new Answer(
-                at.get(0), Integer.parseInt(at.get(1)), Long.parseLong(fields.get(fields.indexOf("config-epoch") + 1)));
+                new SentinelGroup.Server(at.get(0), Integer.parseInt(at.get(1))),
+                Long.parseLong(fields.get(fields.indexOf("config-epoch") + 1)));
     }
 
     private static List<String> words(Value reply) {

@@ -88,6 +88,23 @@ class DemotedPrimaryTest {
     }
 
     @Test
+    void oneConnectionThatFindsAnotherPrimaryTakesAllThere() throws Exception {
+        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
+                TestClient producer = fleet.talk();
+                TestClient consumer = fleet.talk()) {
+            producer.ask("SET where old");
+            ask(successor, "SET where new");
+            address.target(successor.port());
+
+            consumer.send("BLPOP", "jobs", "0");
+
+            eventually(() -> assertThat(producer.ask("GET where")).endsWith("new\r\n"));
+            producer.ask("RPUSH jobs one");
+            assertThat(consumer.read()).asString().endsWith("one\r\n");
+        }
+    }
+
+    @Test
     void blockedCommandsEndWhenTheirServerGoesSilent() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()), Duration.ofSeconds(1));
                 TestClient first = fleet.talk();
