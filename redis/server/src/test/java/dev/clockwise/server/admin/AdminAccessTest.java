@@ -8,6 +8,7 @@ import dev.clockwise.server.TestServer;
 import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.Pem;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -380,11 +381,11 @@ class AdminAccessTest {
 
     @Test
     void itsPortIsFreeAsSoonAsItIsClosed() throws IOException {
-        InetSocketAddress address = HERE;
+        InetSocketAddress address =
+                new InetSocketAddress(HERE.getAddress(), FreePorts.take(1).get(0));
         for (int i = 0; i < 100; i++) {
             try (Admin admin = admin(new AdminOptions(address, null, null))) {
-                address = admin.address();
-                new Socket(address.getAddress(), address.getPort()).close();
+                new Socket(address.getAddress(), admin.address().getPort()).close();
             }
         }
     }
