@@ -4,7 +4,8 @@
  *
  * <p>Each package knows only those before it: {@code node} (one connection), {@code fence} (a step of its handshake),
  * {@code fleet} (all nodes, the topology), {@code client} (requests, order of replies), {@code route} (who serves a key),
- * {@code channels} (subscriptions), {@code redis} (commands).
+ * {@code channels} (subscriptions), {@code redis} (commands). Package {@code cluster} reads a Redis Cluster as a
+ * topology.
  *
  * <p><b>GET user:42</b> stays in one thread, the client's event loop:
  *

@@ -22,6 +22,9 @@ final class Redirects {
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Within this time the router learns that a node has left the cluster. */
+    private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final FleetLoop loop;
     private final ClusterFeed cluster;
 
@@ -75,7 +78,7 @@ final class Redirects {
         long since = before == null ? now : before.since;
         long failover = cluster.failoverWait().toNanos();
         long patience = redirect.kind() == Redirect.Kind.DOWN
-                ? failover
+                ? Math.max(failover, redirect.isUnserved() ? REREAD_NANOS : 0)
                 : failover + loop.options().nodes().replyTimeout().toNanos();
         return now - since >= patience || loop.isClosed()
                 ? null

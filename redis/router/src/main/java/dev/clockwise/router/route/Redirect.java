@@ -62,6 +62,11 @@ public record Redirect(Kind kind, String error) {
         return again ? new Redirect(Kind.DOWN, failure.error()) : null;
     }
 
+    /** Whether the node knows no owner of the slot. So it answers after it has left the cluster. */
+    public boolean isUnserved() {
+        return error.equals("CLUSTERDOWN Hash slot not served");
+    }
+
     /** Whether it names the node for the next attempt. */
     public boolean namesNode() {
         return kind == Kind.MOVED || kind == Kind.ASK;

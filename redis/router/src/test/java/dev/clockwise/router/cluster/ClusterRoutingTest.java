@@ -57,7 +57,15 @@ class ClusterRoutingTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        cluster = LocalCluster.start(3, 0, "--cluster-node-timeout", "60000", "--notify-keyspace-events", "E$");
+        cluster = LocalCluster.start(
+                3,
+                0,
+                "--cluster-node-timeout",
+                "60000",
+                "--cluster-require-full-coverage",
+                "no",
+                "--notify-keyspace-events",
+                "E$");
         source = cluster.primaries().get(0);
         target = cluster.primaries().get(1);
         fleet = TestFleet.ofCluster(folder, cluster.name(), NearCacheOptions.DEFAULT);
@@ -293,6 +301,19 @@ class ClusterRoutingTest {
             slot.close();
             assertThat(read(early)).endsWith(bulk("1"));
         }
+    }
+
+    /** A node that a move has just removed answers so, until the router has read the cluster again. */
+    @Test
+    void aCommandOutlastsANodeThatKnowsNoOwner() throws IOException {
+        int number = Planner.slot(tag.getBytes(StandardCharsets.UTF_8));
+        long before = number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=");
+        ask(source, "CLUSTER DELSLOTS " + number);
+        send(client, "INCR #n");
+        until(() -> number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=") > before);
+        ask(source, "CLUSTER ADDSLOTS " + number);
+        assertThat(read(client)).isEqualTo(":1\r\n");
+        awaitOwner(source);
     }
 
     @Test
