@@ -36,12 +36,20 @@ public final class ClusterSnapshot {
         this.answers = answers;
         this.silent = silent;
         List<ClusterView> found = new ArrayList<>();
+        List<ClusterMember> unheard = new ArrayList<>();
         for (ClusterMember member : members) {
             ClusterView view = answers.get(member.server());
             if (view != null && view.self().id().equals(member.id())) {
                 found.add(view);
                 claim(view.self());
-            } else if (member.slotCount() > 0) {
+            } else {
+                unheard.add(member);
+            }
+        }
+        for (ClusterMember member : unheard) {
+            // A node that imports a slot does not hear of its new owner. So its view may still name a replaced primary.
+            if (slotsOf(member)
+                    .anyMatch(slot -> owners[slot] == null || owner(slot).epoch() <= member.epoch())) {
                 problems.add(member.server() + " owns slots, and cannot be asked: " + whySilent(member.server()));
                 claim(member);
             }
