@@ -273,4 +273,13 @@ class CheckCommandTest {
                 CommandRun.of("check", "--nodes", "a,b", "--placement", "jump", "--load", "a=5,b=1", "--size", "b=2");
         assertThat(run.text()).contains("equal-weights", "uneven-load").doesNotContain("clockwise plan");
     }
+
+    @Test
+    void nodesBehindSentinelHaveCopies(@TempDir Path place) throws IOException {
+        Path file = Files.writeString(
+                place.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: q, address: 'redis-sentinel://127.0.0.1:1/q' }]");
+        assertThat(CommandRun.of("check", "-t", file.toString()).text())
+                .contains("no-load-check")
+                .doesNotContain("one-copy");
+    }
 }

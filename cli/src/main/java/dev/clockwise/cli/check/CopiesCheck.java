@@ -19,7 +19,7 @@ final class CopiesCheck implements Check {
         List<Finding> findings = new ArrayList<>();
         int copies = input.topology().replicas();
         List<Node> active = input.active().stream().map(Balance.NodeShare::node).toList();
-        if (copies == 1 && !active.isEmpty()) {
+        if (copies == 1 && !active.stream().allMatch(CopiesCheck::isBehindSentinel)) {
             findings.add(oneCopy(input));
         }
         addZones(findings, copies, active);
@@ -27,6 +27,11 @@ final class CopiesCheck implements Check {
             findings.add(tooMany(input, active.size()));
         }
         return findings;
+    }
+
+    /** Redis replicates such a node. */
+    private static boolean isBehindSentinel(Node node) {
+        return String.valueOf(node.address()).matches("(?is)rediss?-sentinel://.*");
     }
 
     private static Finding tooMany(CheckInput input, int active) {

@@ -179,7 +179,10 @@ class LocalRouterTest {
         String[] both = {"INCR " + keyOf(router, 0), "INCR " + keyOf(router, 1)};
         TestClient talk = talk(router);
         assertThat(at(1, "CONFIG SET maxmemory 1")).isEqualTo(OK);
-        assertThat(exec(talk, both)).startsWith("*2\r\n:1\r\n-EXECABORT").contains("OOM");
+        assertThat(exec(talk, both))
+                .startsWith("*2\r\n:1\r\n-ERR this command's node")
+                .contains("OOM")
+                .doesNotContain("EXECABORT");
         servers.get(1).close();
         await().until(() -> talk.ask("GET " + keyOf(router, 1)).startsWith("-NODEDOWN"));
         assertThat(exec(talk, both)).startsWith("-EXECABORT").contains("NODEDOWN");

@@ -126,7 +126,9 @@ final class FenceCheck {
             handshake.busy();
         } else if (failed.error().startsWith("NOAUTH ")) {
             handshake.refuse(
-                    "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
+                    handshake.address().group() != null
+                            ? "it wants a password: write :PASSWORD@ or USER:PASSWORD@ before the Sentinels"
+                            : "it wants a password: write redis://:PASSWORD@HOST:PORT, or redis://USER:PASSWORD@HOST:PORT, as its address");
         } else {
             handshake.refuse("it does not report its fence (GETRANGE " + Fence.KEY + " answered -"
                     + Failure.shown(failed.error()) + ")");

@@ -69,6 +69,7 @@ final class SentinelGroup {
     private long epoch = -1;
     private long askedAt;
     private int dissents;
+    private int mostSentinels;
     private boolean warned;
 
     /** The first round of questions. It ends with the primary, or fails with the reason. */
@@ -81,6 +82,7 @@ final class SentinelGroup {
         this.links = address.sentinels().stream()
                 .map(sentinel -> new SentinelLink(sentinel, address.name(), dialer, this::heard))
                 .toList();
+        this.mostSentinels = links.size();
     }
 
     /** A connection follows from now on. Returns whether its calls must wait. */
@@ -201,14 +203,31 @@ final class SentinelGroup {
             SentinelLink link = links.get(i);
             CompletableFuture<?> unused = answers.get(i).whenComplete((answer, problem) -> {
                 if (problem == null) {
-                    unheard.remove(link);
+                    answered(link);
                     consider(answer);
                 } else if (primary != null && unheard.add(link)) {
-                    LOG.warn("a failover that this Sentinel leads can lose writes: {}", link.why(problem));
+                    LOG.warn(
+                            "a Sentinel of {} cannot be asked, so a failover can lose writes: {}",
+                            address.name(),
+                            link.why(problem));
                 }
             });
         }
         return answers;
+    }
+
+    private void answered(SentinelLink link) {
+        if (unheard.remove(link) && unheard.isEmpty()) {
+            LOG.info("all Sentinels of {} answer again", address.name());
+        }
+        if (link.sentinels() > mostSentinels) {
+            mostSentinels = link.sentinels();
+            LOG.warn(
+                    "{} Sentinels watch {}, but its address names {}: a failover that another leads can lose writes; name them all",
+                    mostSentinels,
+                    address.name(),
+                    links.size());
+        }
     }
 
     private void consider(SentinelLink.Answer answer) {

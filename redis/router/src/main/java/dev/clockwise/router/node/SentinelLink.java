@@ -21,6 +21,7 @@ final class SentinelLink implements PushListener {
     private final Dialer dialer;
     private final BiConsumer<String, String> events;
     private @Nullable NodeConnection connection;
+    private int sentinels;
     private CompletableFuture<Answer> asked =
             CompletableFuture.failedFuture(new IllegalStateException("not asked yet"));
 
@@ -39,11 +40,14 @@ final class SentinelLink implements PushListener {
             // The leader of a failover has the new epoch early. Until the end, only the second reply has the new
             // address.
             asked = InternalCommand.send(open, "SENTINEL", "MASTER", name)
-                    .thenCombine(
-                            InternalCommand.send(open, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name),
-                            SentinelLink::answer);
+                    .thenCombine(InternalCommand.send(open, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name), this::answer);
         }
         return asked;
+    }
+
+    /** How many Sentinels watch the primary, by the last answer. */
+    int sentinels() {
+        return sentinels;
     }
 
     private NodeConnection open() {
@@ -71,9 +75,10 @@ final class SentinelLink implements PushListener {
         return open;
     }
 
-    private static Answer answer(Value master, Value server) {
+    private Answer answer(Value master, Value server) {
         List<String> fields = words(master);
         List<String> at = words(server);
+        sentinels = 1 + Integer.parseInt(fields.get(fields.indexOf("num-other-sentinels") + 1));
         return new Answer(
                 new SentinelGroup.Server(at.get(0), Integer.parseInt(at.get(1))),
                 Long.parseLong(fields.get(fields.indexOf("config-epoch") + 1)));

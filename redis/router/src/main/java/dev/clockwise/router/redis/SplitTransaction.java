@@ -133,12 +133,11 @@ final class SplitTransaction {
     }
 
     /** The error of a node stands in the place of each of its commands, because the other nodes have done theirs. */
-    private ByteBuf join(ByteBuf[] replies) {
-        if (Arrays.stream(replies)
-                .allMatch(reply -> RedisProtocol.isError(reply)
-                        && reply.toString(StandardCharsets.UTF_8).startsWith("-EXECABORT"))) {
-            return replies[0].retainedDuplicate();
+    private ByteBuf join(ByteBuf[] given) {
+        if (Arrays.stream(given).allMatch(SplitTransaction::isAborted)) {
+            return given[0].retainedDuplicate();
         }
+        ByteBuf[] replies = Arrays.stream(given).map(this::ofPart).toArray(ByteBuf[]::new);
         List<List<ByteBuf>> values = Arrays.stream(replies)
                 .map(reply -> RedisProtocol.isError(reply) ? List.<ByteBuf>of() : ReplyJoins.elements(reply))
                 .toList();
@@ -156,6 +155,27 @@ final class SplitTransaction {
             return ReplyJoins.array(joined, client);
         } finally {
             joined.forEach(ByteBuf::release);
+            Arrays.stream(replies).forEach(ByteBuf::release);
         }
+    }
+
+    private static boolean isAborted(ByteBuf reply) {
+        return RedisProtocol.isError(reply)
+                && reply.toString(StandardCharsets.UTF_8).startsWith("-EXECABORT");
+    }
+
+    /** Clients take EXECABORT to mean that nothing was done, and may send all commands again. */
+    private ByteBuf ofPart(ByteBuf reply) {
+        if (!isAborted(reply)) {
+            return reply.retainedDuplicate();
+        }
+        String cause = reply.toString(StandardCharsets.UTF_8)
+                .substring(1)
+                .replace(Exec.DISCARDED, "")
+                .strip();
+        return client.session()
+                .error(
+                        "ERR this command's node has discarded its part of a split transaction, but other nodes may have done theirs: "
+                                + cause);
     }
 }
