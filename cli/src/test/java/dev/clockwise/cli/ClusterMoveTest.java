@@ -213,7 +213,7 @@ class ClusterMoveTest {
         assertThat(run(2, "move", "--yes --weight " + server(first) + "=2").err())
                 .contains("another move of this cluster runs");
         run(0, "move", "--cancel");
-        assertThat(slow.join().text()).contains("no slot is open");
+        assertThat(slow.join().text()).contains("no slot is open", "The move is unfinished");
         assertThat(table()).isNotEqualTo(table);
         run(0, "move", "--yes --reverse");
     }

@@ -6,6 +6,7 @@ import dev.clockwise.cli.check.KeyReport.HeavyKey;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.topology.text.Wording;
 import java.util.List;
 
@@ -24,11 +25,13 @@ final class CheckText {
 
     void print() {
         Topology topology = report.topology();
+        // A cluster's replicas are not in its topology.
+        String copies =
+                ClusterAddress.isName(report.name()) ? "" : ", " + Wording.copies(topology.replicas()) + " of each key";
         terminal.line(
                 Styled.bold(report.name()),
                 ": " + topology.rule().type() + " over "
-                        + Wording.plural(topology.nodes().size(), "node") + ", " + Wording.copies(topology.replicas())
-                        + " of each key, epoch " + topology.epoch());
+                        + Wording.plural(topology.nodes().size(), "node") + copies + ", epoch " + topology.epoch());
         findings();
         KeyReport keys = report.keys();
         if (keys != null) {

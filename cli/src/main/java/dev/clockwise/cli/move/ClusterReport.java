@@ -148,6 +148,9 @@ final class ClusterReport implements ClusterMover.Listener {
                 terminal.line(
                         Styled.bold("No move is under way, and no slot is open."),
                         " Slots that have moved stay at their new owners.");
+                if (!transfers.isEmpty()) {
+                    terminal.line(moved + " The move is unfinished: run the same command again to go on.");
+                }
             } else {
                 terminal.line(
                         Styled.bold(reversible || result.slots() > 0 ? moved : "Nothing to move."),
