@@ -9,6 +9,8 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
 /** Plays the opening scene in Chromium, and reads from the trace what it cost the main thread. */
@@ -30,10 +32,11 @@ public final class Opening {
             if (pages.contains("-picture")) {
                 browser.open(pages.get(0));
                 browser.eval(RESTS);
-                String png = browser.call("Page.captureScreenshot", Map.of())
-                        .get("data")
-                        .asString();
-                Files.write(Path.of("docs", "page.png"), Base64.getDecoder().decode(png));
+                save(browser, "page.png");
+                browser.open(pages.get(0) + "fleet");
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(50));
+                browser.await("document.querySelector('progress')?.position > 0.3");
+                save(browser, "fleet.png");
                 return;
             }
             System.out.println(
@@ -42,6 +45,12 @@ public final class Opening {
                 pages.forEach(page -> System.out.println(row(page, trace(browser, page))));
             }
         }
+    }
+
+    private static void save(Chromium browser, String name) throws IOException {
+        String png =
+                browser.call("Page.captureScreenshot", Map.of()).get("data").asString();
+        Files.write(Path.of("docs", name), Base64.getDecoder().decode(png));
     }
 
     private static List<JsonNode> trace(Chromium browser, String page) {

@@ -244,7 +244,7 @@ final class FleetPage implements Page, AutoCloseable {
                         .text("host", router.host())
                         .flag("own", router.name().equals(own))
                         .count("version", compared ? router.version() : null)
-                        .text("state", compared ? word(router.state()) : null)));
+                        .text("state", compared && !router.name().equals(own) ? word(router.state()) : null)));
     }
 
     private static void history(Json json, List<HistoryEntry> entries) {

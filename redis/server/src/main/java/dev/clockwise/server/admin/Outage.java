@@ -99,7 +99,7 @@ final class Outage {
                         Level.WARNING,
                         "down",
                         who + ". Replicas serve.",
-                        cause(first) + "They stand in for " + share
+                        cause(first) + "Replicas have its " + share
                                 + " of the keys. Start it again, and it is refilled. Or replace it.",
                         since,
                         replace);

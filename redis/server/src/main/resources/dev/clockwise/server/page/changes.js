@@ -56,7 +56,7 @@ export async function crash(ask) {
             pins(points.map(pin => ({ ...pin, hollow: gone(pin.node), size: zoom() > 1 ? .8 : 1 })), { choose }),
           ],
           core: !down ? core('each key has', 2, 'copies')
-            : core('replicas answer', answered.length, `keys of ${lost.id}, ${waiting.length} ${sweep.done < 1 ? 'wait' : 'are lost'}`),
+            : core('replicas answer', answered.length, `keys of ${lost.id}${sweep.done < 1 ? '' : `, ${waiting.length} are lost`}`),
           caption: 'Outer band: the owner. Inner band: its replica.',
         },
         commands: [ALL, without(lost.id)].map(nodes => command('balance', nodes, POINTS, KEYS)),
@@ -105,7 +105,7 @@ export async function rules(ask) {
   const POINTS = 100, RULES = [
     { name: 'ring', placement: 'lesson', options: ` --points ${POINTS}`, caption: `The next point wins. Each node has ${POINTS}.` },
     { name: 'rendezvous', placement: 'rendezvous', options: '', caption: 'Each node draws a number. The best one wins.' },
-    { name: 'jump', placement: 'jump', options: '', caption: 'Nodes are numbered. Only the last should leave.' },
+    { name: 'jump', placement: 'jump', options: '', caption: 'Jump counts nodes in order. Only E should leave.' },
   ];
   const leave = async id => ({
     lost: NODES.get(id),
@@ -139,7 +139,7 @@ export async function rules(ask) {
             <button aria-pressed=${node === lost} @click=${() => choose(node.id)}>
               <span class="spoken">Remove</span>${badge(node, node === lost ? 'hollow' : '')}</button>`)}
           </p>
-          <p class="heads label"><span>Keys that move, counted</span> <span>of ${count(swarm.keys.length)}</span></p>
+          <p class="heads label"><span>Keys that move (bright), counted</span> <span>of ${count(swarm.keys.length)}</span></p>
           <ul class="rules" aria-label="Rules">${results.map((rule, i) => html`
             <li><button aria-pressed=${i === enlarged} @click=${() => enlarge(i)}>
               <svg viewBox="${-BOX / 2} ${-BOX / 2} ${BOX} ${BOX}" aria-hidden="true">${dots(rule.owners)}</svg>

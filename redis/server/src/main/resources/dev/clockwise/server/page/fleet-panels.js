@@ -52,11 +52,11 @@ function moving({ move, engine }, look) {
 const refilling = ({ refills }, look) => panel('change', 'The refill', refills.map(refill => html`
   <p class="line">Replicas → ${named(look(refill.node))}</p>${progress(refill, 'key', true)}`));
 
-function planned({ problem, moved, method, flows, node, share, command: text }, look) {
+function planned({ problem, moved, method, flows, node, share, command: text }, look, replicated) {
   if (problem) return html`<p class="problem" role="alert">${problem}</p>`;
   return html`
     <p role="status">${method === 'counted' ? 'Only clockwise plan --keys can count this.' : `${percent(moved)} % of keys would move.`}
-      <bdi>${look(node).name}</bdi> would own ${percent(share)} %.</p>
+      <bdi>${look(node).name}</bdi> would own ${percent(share)} %.${replicated ? ' Replicas move too.' : ''}</p>
     ${command(text)}${flowList(flows, look)}`;
 }
 
@@ -83,7 +83,7 @@ export function change({ fleet, kind, plan }, ids, look, actions) {
       <button>Plan</button>
       ${plan ? html`<button type="button" aria-label="Discard the plan" @click=${() => actions.plan()}>×</button>` : nothing}
     </form>
-    ${plan ? planned(plan, look) : html`<p class="hint">See what a change would move, and copy its command. This page changes nothing.</p>`}`);
+    ${plan ? planned(plan, look, fleet.engine === 'replicated') : html`<p class="hint">See what a change would move, and copy its command. This page changes nothing.</p>`}`);
 }
 
 function holders({ router: { owners, servedBy, replication } }, look) {
