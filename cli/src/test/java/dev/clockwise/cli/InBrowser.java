@@ -75,7 +75,11 @@ abstract class InBrowser {
     }
 
     void await(String selector, String part) {
-        browser.until(selector + " has " + part, () -> text(selector).contains(part));
+        try {
+            browser.until(selector + " has " + part, () -> text(selector).contains(part));
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "; it has " + text(selector), e);
+        }
     }
 
     /** Presses Tab until the focus is there. */

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -31,13 +32,16 @@ import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -61,16 +65,21 @@ public final class EventLoops implements Environment, AutoCloseable {
     private static final int QUESTIONS = 3;
 
     private final EventLoopGroup group;
-    private final boolean epoll;
+    private final Map<SingleThreadEventExecutor, IoHandler> handlers = new HashMap<>();
+    private final boolean epoll = Epoll.isAvailable();
     private final Memory memory;
     private final Descriptors descriptors;
     private final AddressResolverGroup<InetSocketAddress> names;
 
-    private EventLoops(EventLoopGroup group, boolean epoll, Descriptors descriptors, Memory memory) {
+    private EventLoops(String name, int threads, Descriptors descriptors, Memory memory) {
         this.memory = memory;
         this.descriptors = descriptors;
-        this.group = group;
-        this.epoll = epoll;
+        IoHandlerFactory factory = epoll ? HalfOpenEpoll.factory() : NioIoHandler.newFactory();
+        this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), loop -> {
+            IoHandler handler = factory.newHandler(loop);
+            handlers.put((SingleThreadEventExecutor) loop, handler);
+            return handler;
+        });
         this.names = new DnsAddressResolverGroup(new DnsNameResolverBuilder()
                 .datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class)
                 .ttl(0, NAMES_SECONDS)
@@ -88,13 +97,7 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     /** The same, with bounds on the file descriptors and the memory of clients. */
     public static EventLoops start(String name, int threads, Descriptors descriptors, Memory memory) {
-        boolean epoll = Epoll.isAvailable();
-        IoHandlerFactory handlers = epoll ? HalfOpenEpoll.factory() : NioIoHandler.newFactory();
-        return new EventLoops(
-                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers),
-                epoll,
-                descriptors,
-                memory);
+        return new EventLoops(name, threads, descriptors, memory);
     }
 
     @Override
@@ -168,10 +171,13 @@ public final class EventLoops implements Environment, AutoCloseable {
         }
     }
 
-    /** Ends them, and waits for it. Close listening channels first: a busy loop may leave its channels open. */
+    /** Ends them with all their channels, and waits for it. */
     @Override
-    public void close() {
+    public synchronized void close() {
         names.close();
+        // Netty leaves the channels open if a loop is asked to end while it runs a task.
+        handlers.forEach((loop, handler) -> loop.addShutdownHook(handler::prepareToDestroy));
+        handlers.clear();
         Future<?> unused =
                 group.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }
