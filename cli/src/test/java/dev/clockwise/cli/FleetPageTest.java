@@ -11,6 +11,8 @@ import dev.clockwise.server.admin.Served;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.Fault;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RunningPeer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -357,6 +359,44 @@ class FleetPageTest extends InBrowser {
         await(".state h1", "lost is down.");
         assertThat(browser.events("Runtime.exceptionThrown")).isEmpty();
         browser.forget();
+    }
+
+    @Test
+    void bothViewsWorkBelowAPathOfAProxy() throws Exception {
+        String admin = page().url();
+        int port = FreePorts.take(1).get(0);
+        RunningPeer nginx = closed(new RunningPeer("nginx"));
+        Path file = Files.writeString(nginx.directory().resolve("nginx.conf"), """
+                daemon off; master_process off; pid pid; error_log stderr; events {}
+                http {
+                  access_log off;
+                  client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+                  server { listen 127.0.0.1:%d; location /ops/ { proxy_pass %s; } }
+                }
+                """.formatted(port, admin));
+        nginx.start(
+                () -> {
+                    new TestClient(port).close();
+                    return true;
+                },
+                List.of("-p", nginx.directory().toString(), "-e", "stderr", "-c", file.toString()));
+        url = "http://127.0.0.1:" + port + "/ops/";
+
+        open("fleet");
+        await(".state h1", "All is well.");
+        tabTo(".state nav a");
+        browser.press("Enter");
+        await("[data-scene=arrival]");
+        browser.open(url + "lesson?t=1#miss");
+        await("[data-scene=miss] .row");
+        open("fleet");
+        tabTo("input[name=node]");
+        browser.type("node-5");
+        browser.press("Enter");
+        await(".change", "of keys would move");
+        tabTo(".lookup input");
+        browser.type("user:42");
+        await(".lookup [role=status]", "node-");
     }
 
     @Test

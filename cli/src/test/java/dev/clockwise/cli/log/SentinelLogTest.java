@@ -1,0 +1,64 @@
+package dev.clockwise.cli.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.cli.trial.ClusterNodes;
+import dev.clockwise.router.Router;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.RunningPeer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A router that may miss the start of a failover says so. */
+class SentinelLogTest {
+
+    @Test
+    void aSentinelThatIsDownOrNotNamedIsWarnedOf() throws Exception {
+        List<Integer> ports = FreePorts.take(3);
+        int alive = ports.get(0);
+        int dead = ports.get(1);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (RedisServer primary = RedisServer.start();
+                RunningPeer sentinel = new RunningPeer("redis-server");
+                Logs logs = Logs.start(new PrintStream(out, true, UTF_8), LogFormat.TEXT, System::nanoTime)) {
+            Path file = Files.writeString(sentinel.directory().resolve("sentinel.conf"), """
+                    port %d
+                    bind 127.0.0.1
+                    sentinel monitor shop 127.0.0.1 %d 2
+                    sentinel known-sentinel shop 127.0.0.1 %d %s
+                    sentinel known-sentinel shop 127.0.0.1 %d %s
+                    """.formatted(
+                            alive, primary.port(), dead, "a".repeat(40), ports.get(2), "b".repeat(40)));
+            sentinel.start(
+                    () -> {
+                        new TestClient(alive).close();
+                        return true;
+                    },
+                    List.of(file.toString(), "--sentinel"));
+            Path topology = Files.writeString(
+                    sentinel.directory().resolve("shop.yaml"),
+                    "clockwise: 1\nnodes: [{ id: a, address: 'redis-sentinel://127.0.0.1:" + alive + ",127.0.0.1:"
+                            + dead + "/shop' }]");
+            try (TopologySource source = TopologySource.open(topology);
+                    Router router = Router.connect(source)) {
+                assertThat(router.send("INCR", "n").join()).hasToString("1");
+                for (String warning : List.of(
+                        "3 Sentinels watch shop, but its address names 2",
+                        "a Sentinel of shop cannot be asked, so a failover can lose writes: 127.0.0.1:" + dead)) {
+                    ClusterNodes.until(warning, () -> {
+                        logs.flush();
+                        return out.toString(UTF_8).contains(warning);
+                    });
+                }
+            }
+        }
+    }
+}
