@@ -77,6 +77,53 @@ class ClusterTrialTest {
         trial(OtherServers.valkey(), ATOMIC, 1, "1", 8, ADD, REMOVE, ADD);
     }
 
+    @Test
+    @Tag("exhaustive")
+    void aSourceFailsOverDuringAShareOnRedis8() throws Exception {
+        failOverASource(OtherServers.redis8());
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aSourceFailsOverDuringAShareOnValkey() throws Exception {
+        failOverASource(OtherServers.valkey());
+    }
+
+    /** Each source in turn gives way to its replica, while the servers move ranges themselves. */
+    private static void failOverASource(RedisBinary binary) throws Exception {
+        try (Site site = new Site()) {
+            LocalCluster cluster = site.own(LocalCluster.start(binary, 3, 1, "--cluster-node-timeout", "15000"));
+            LocalRedis joiner = cluster.spare();
+            ClusterTraffic traffic = site.own(new ClusterTraffic(cluster.name(), 5000));
+            Program move = site.startMove(cluster.name(), ADD, ClusterNodes.server(joiner), "--throttle", "200keys/s");
+            move.awaitLine(ATOMIC);
+            for (LocalRedis replica : cluster.replicas()) {
+                assertThat(ClusterNodes.ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK");
+                ClusterNodes.until(
+                        "the replica is promoted",
+                        () -> ClusterNodes.ask(replica, "ROLE").startsWith("master"));
+            }
+            assertThat(ClusterNodes.view(joiner).self().slotCount())
+                    .as("the move goes on")
+                    .isLessThan(ClusterView.SLOTS / 4);
+            move.awaitSuccess();
+
+            List<LocalRedis> primaries = Stream.concat(cluster.replicas().stream(), Stream.of(joiner))
+                    .toList();
+            ClusterNodes.assertAgree(Stream.concat(primaries.stream(), cluster.primaries().stream())
+                    .toList());
+            assertThat(ClusterNodes.view(joiner).self().slotCount()).isEqualTo(ClusterView.SLOTS / 4);
+            int keys = traffic.finish();
+            assertThat(keysAt(primaries)).isEqualTo(keys);
+        }
+    }
+
+    private static int keysAt(List<LocalRedis> primaries) {
+        return primaries.stream()
+                .mapToInt(primary -> Integer.parseInt(ClusterNodes.ask(primary, "DBSIZE")))
+                .sum();
+    }
+
     private void trial(RedisBinary binary, String driver, int replicas, String weight, int kills, String... changes)
             throws Exception {
         try (Site site = new Site()) {
@@ -115,10 +162,7 @@ class ClusterTrialTest {
             int keys = traffic.finish();
             List<LocalRedis> primaries = Stream.concat(cluster.primaries().stream(), Stream.of(joiner))
                     .toList();
-            assertThat(primaries.stream()
-                            .mapToInt(primary -> Integer.parseInt(ClusterNodes.ask(primary, "DBSIZE")))
-                            .sum())
-                    .isEqualTo(keys);
+            assertThat(keysAt(primaries)).isEqualTo(keys);
             if (binary.isAtLeast(7, 0)) {
                 assertThat(ClusterNodes.ask(joiner, "FCALL answer 0")).isEqualTo("42");
             }
