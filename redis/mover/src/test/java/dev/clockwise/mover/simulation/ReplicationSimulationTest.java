@@ -19,6 +19,8 @@ class ReplicationSimulationTest {
     private static final int PLOTS = ReplicationPlot.values().length;
     private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);
 
+    private static final int FIRST_SEEDS = 2;
+
     /** For each plot. CI has time for eight; with {@code clockwise.cases}, all run. */
     private static final long HARMLESS_SEEDS = Integer.getInteger("clockwise.cases") == null ? 8 : SEEDS;
 
@@ -36,15 +38,15 @@ class ReplicationSimulationTest {
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void theFirstSeedsDoNoHarm(ReplicationPlot plot) {
-        seedsOf(plot).limit(2).forEach(ReplicationSimulationTest::assertHarmless);
+        seedsOf(plot).limit(FIRST_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void noSeedDoesHarm(ReplicationPlot plot) {
-        seedsOf(plot).limit(HARMLESS_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
+    void noLaterSeedDoesHarm(ReplicationPlot plot) {
+        seedsOf(plot).limit(HARMLESS_SEEDS).skip(FIRST_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
     }
 
     @ParameterizedTest
