@@ -71,8 +71,10 @@ class FailoverTest {
 
     @Test
     void aPausedNodeGetsOnlyTheHintedKeysAndNoDeletedKeyReturns() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+        // A third failed check would use up most of the time for which a write waits.
+        try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT, 2);
                 TestClient client = fleet.router.talk()) {
+            fleet.move(topology -> topology.withReplicas(2));
             fleet.fill(KEYS, "old");
             String deleted = fleet.keyAt("d", "b");
             String counter = fleet.keyAt("c", "a", "b");
@@ -94,6 +96,27 @@ class FailoverTest {
             assertThat(client.ask("GET " + deleted)).isEqualTo("$-1\r\n");
             assertThat(fleet.at("b", "GET " + counter)).isEqualTo(bulk("1"));
             assertThat(history(fleet)).anyMatch(line -> line.contains("got 2 keys by hinted handoff"));
+        }
+    }
+
+    @Test
+    void aStaleConnectionOfARouterDoesNotLetANodeJoin() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2)) {
+            String name = "CLIENT SETNAME other/0123abcd,version:";
+            long version = fleet.router.router().fleet().table().version();
+            try (TestClient live = fleet.server("a").connect();
+                    TestClient stale = fleet.server("b").connect()) {
+                live.ask(name + (version + 100));
+                stale.ask(name + version);
+                fleet.at("b", "FLUSHALL");
+
+                await(() -> String.valueOf(fleet.router.router().replication().problem())
+                        .contains("router other/0123abcd has no connection to it"));
+                assertThat(fleet.member("b").state()).isEqualTo(Member.State.OUT_OF_SYNC);
+
+                stale.ask(name + (version + 100));
+                fleet.awaitState("b", Member.State.IN_SYNC);
+            }
         }
     }
 

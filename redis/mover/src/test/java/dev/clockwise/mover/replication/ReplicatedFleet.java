@@ -41,6 +41,11 @@ final class ReplicatedFleet implements AutoCloseable {
     private final Map<String, Integer> ports = new TreeMap<>();
 
     ReplicatedFleet(Path folder, int nodes, ReplicationOptions options) throws Exception {
+        this(folder, nodes, options, 3);
+    }
+
+    /** A node is down after {@code bad} failed checks. */
+    ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int bad) throws Exception {
         for (int i = 0; i < nodes; i++) {
             start(String.valueOf((char) ('a' + i)));
         }
@@ -48,7 +53,7 @@ final class ReplicatedFleet implements AutoCloseable {
                 folder,
                 List.copyOf(ports.values()),
                 Duration.ofSeconds(2),
-                all -> all.withReplication(options).withChecks(new Checks(Checks.SHORTEST, 3, 2)));
+                all -> all.withReplication(options).withChecks(new Checks(Checks.SHORTEST, bad, 2)));
     }
 
     /** A fleet whose replication has begun. */

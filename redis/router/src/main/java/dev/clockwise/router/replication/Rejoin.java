@@ -144,9 +144,10 @@ final class Rejoin {
         CompletableFuture<Map<String, Long>> here = RouterList.at(Link.over(loop.to(holder.node())::send));
         CompletableFuture<Integer> format = Incarnation.dumpFormat(there);
         return CompletableFuture.allOf(all, here, format).thenRun(() -> {
+            // A server may still list a connection that its router has given up. That keeps an old version.
             List<String> cutOff = all.join().entrySet().stream()
-                    .filter(router ->
-                            router.getValue() >= under.version() && !here.join().containsKey(router.getKey()))
+                    .filter(router -> router.getValue() >= under.version()
+                            && here.join().getOrDefault(router.getKey(), -1L) < under.version())
                     .map(Map.Entry::getKey)
                     .toList();
             if (format.join() != found.dumpFormat()) {
