@@ -176,8 +176,11 @@ public final class EventLoops implements Environment, AutoCloseable {
     public synchronized void close() {
         names.close();
         // Netty leaves the channels open if a loop is asked to end while it runs a task.
-        handlers.forEach((loop, handler) -> loop.addShutdownHook(handler::prepareToDestroy));
-        handlers.clear();
+        handlers.forEach((loop, handler) -> {
+            if (!loop.isShuttingDown()) {
+                loop.addShutdownHook(handler::prepareToDestroy);
+            }
+        });
         Future<?> unused =
                 group.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }

@@ -11,10 +11,24 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class EventLoopsTest {
+
+    @Test
+    void theOtherLoopsEndIfOneHasEndedAlready() {
+        EventLoops loops = EventLoops.start("test", 2);
+        assertThat(loops.loops()
+                        .get(0)
+                        .shutdownGracefully(0, 0, TimeUnit.SECONDS)
+                        .awaitUninterruptibly()
+                        .isSuccess())
+                .isTrue();
+        loops.close();
+        assertThat(loops.group().isTerminated()).isTrue();
+    }
 
     @Test
     void aLoopThatIsClosedDuringATaskClosesItsConnections() throws Exception {
