@@ -14,8 +14,8 @@
   <description>Sends each command to the node that owns its key.</description>
 
   <properties>
-    <!-- These tests mostly wait for servers, so two run side by side. -->
-    <forkCount>2</forkCount>
+    <!-- These tests mostly wait for servers, so three run side by side. -->
+    <forkCount>3</forkCount>
     <jedis-client.version>7.5.3</jedis-client.version>
   </properties>
 
