@@ -230,30 +230,21 @@ class FleetPageTest extends InBrowser {
     void aMoveIsShownWithItsProgressAndCausesNoAlarm() throws Exception {
         ServedPage page = page();
         LocalRedis joiner = closed(LocalRedis.start());
-        fill(page.port(), SCREENSHOTS.isEmpty() ? 3000 : 30_000);
+        fill(page.port(), 15_000);
         traffic(page.port(), "");
         open("fleet");
         browser.eval("""
                 window.alarms = new Set();
-                new MutationObserver(() => document.querySelector('.state:is(.failing, .warning), tr.down')
+                new MutationObserver(() => document.querySelector('.state:is(.failing, .warning):not([data-kind=silent]), tr.down')
                   && alarms.add(document.querySelector('.state').textContent))
                   .observe(document.body, { subtree: true, childList: true, attributes: true });
                 0
                 """);
-        CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
-                () -> run(
-                        "move",
-                        "-t",
-                        page.topology().toString(),
-                        "--add",
-                        "node-5",
-                        "--address",
-                        "node-5=127.0.0.1:" + joiner.port(),
-                        "--throttle",
-                        "150keys/s",
-                        "--patience",
-                        "10",
-                        "--yes"),
+        String move = "move -t " + page.topology() + " --patience 10 --yes";
+        String change = " --add node-5 --address node-5=127.0.0.1:" + joiner.port();
+        // This copy would take minutes, so the page is sure to see it.
+        CompletableFuture<CommandRun> slow = CompletableFuture.supplyAsync(
+                () -> CommandRun.expecting(1, move + change + " --throttle 20keys/s"),
                 task -> new Thread(task).start());
 
         await(".amount", " of about ");
@@ -262,7 +253,10 @@ class FleetPageTest extends InBrowser {
         assertThat(texts(".flows li")).hasSize(4).allMatch(flow -> flow.contains("→ 5"));
         check("move");
 
-        move.join();
+        CommandRun.expecting(0, "move -t " + page.topology() + " --patience 10 --cancel");
+        slow.join();
+        CommandRun.expecting(0, move + change);
+        await("thead", "5 nodes");
         await(".state h1", "All is well.");
         await(".history", "5 nodes");
         assertThat(texts("tbody tr")).hasSize(5);

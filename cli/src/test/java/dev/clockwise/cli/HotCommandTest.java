@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.cli.trial.ClusterNodes;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.BufferedReader;
@@ -93,8 +94,12 @@ class HotCommandTest {
             assertThat(run.err()).isEmpty();
         } while (!isRelieved(run.json()));
         assertThat(run.json().at("/keys/0/key").asString()).isEqualTo("clockwise-traffic:celebrity");
-        assertThat(CommandRun.expecting(1, hot).lines())
-                .contains("clockwise-traffic:celebrity: mostly read; the near cache answers it");
+        // The cache pauses whenever a node is late, so one report may find it off.
+        ClusterNodes.until(
+                "the text says so too",
+                () -> CommandRun.expecting(1, hot)
+                        .lines()
+                        .contains("clockwise-traffic:celebrity: mostly read; the near cache answers it"));
         assertThat(await(up, "traffic on")).endsWith(" 0 misses, 0 old values, 0 errors");
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -29,6 +30,8 @@ public final class Chromium implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int PATIENCE_SECONDS = 90;
+    private static final Pattern NAVIGATED =
+            Pattern.compile("target navigated|context was destroyed|Cannot find .*context");
     private static final Map<String, Integer> KEYS = Map.of(
             "Tab", 9, "Enter", 13, "Escape", 27, " ", 32, "End", 35, "Home", 36, "ArrowLeft", 37, "ArrowRight", 39);
 
@@ -86,6 +89,15 @@ public final class Chromium implements AutoCloseable {
         }
     }
 
+    /** The page was replaced before it answered. */
+    private static final class Navigated extends AssertionError {
+        private static final long serialVersionUID = 1L;
+
+        Navigated(String message) {
+            super(message);
+        }
+    }
+
     private final class Listener implements WebSocket.Listener {
         private final StringBuilder text = new StringBuilder();
 
@@ -116,6 +128,9 @@ public final class Chromium implements AutoCloseable {
         socket.sendText((tab == null ? message : message.put("sessionId", tab)).toString(), true)
                 .join();
         JsonNode reply = answer.orTimeout(PATIENCE_SECONDS, SECONDS).join();
+        if (NAVIGATED.matcher(reply.at("/error/message").asString("")).find()) {
+            throw new Navigated(method + " failed: " + reply);
+        }
         if (reply.has("error") || reply.get("result").has("exceptionDetails")) {
             throw new AssertionError(method + " failed: " + reply);
         }
@@ -181,11 +196,19 @@ public final class Chromium implements AutoCloseable {
     /** Waits until something is so. */
     public void until(String what, BooleanSupplier done) {
         long end = System.nanoTime() + SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!done.getAsBoolean()) {
+        while (!holds(done)) {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("waited in vain: " + what + "; the console has " + complaints());
             }
             LockSupport.parkNanos(20_000_000);
+        }
+    }
+
+    private static boolean holds(BooleanSupplier condition) {
+        try {
+            return condition.getAsBoolean();
+        } catch (Navigated e) {
+            return false;
         }
     }
 

@@ -131,6 +131,7 @@ class SentinelTest {
             List<Integer> second = list(group.servers.get(2));
             int beforeCrash = writer.sent.get();
             RedisServer successor = group.awaitSuccessor(old);
+            writer.awaitMore();
             // It comes back as a primary, and stays one for ten seconds.
             try (RedisServer returned = RedisServer.start(old.port())) {
                 writer.awaitMore();

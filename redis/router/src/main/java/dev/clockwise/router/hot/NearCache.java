@@ -192,7 +192,6 @@ public final class NearCache implements TableWatcher {
     }
 
     void lost(Tracker tracker, @Nullable String refusal) {
-        meter.resets.increment();
         long now = loop.nanoTime();
         Retry last = retries.get(tracker.node.id());
         // The wait doubles while trackers fail within a few leases.
@@ -209,6 +208,7 @@ public final class NearCache implements TableWatcher {
         }
         retries.put(tracker.node.id(), new Retry(now + wait, wait));
         close(tracker);
+        meter.resets.increment();
     }
 
     private void close(Tracker tracker) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -123,7 +124,8 @@ class ClusterFailoverTest {
 
             patient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
             until(() -> waiting.router().fleet().statuses().stream()
-                    .anyMatch(status -> !status.why().isEmpty()));
+                    .anyMatch(status ->
+                            status.node().id().endsWith(":" + primary.port()) && status.state() != NodeState.UP));
             patient.send("INCR b\r\nMGET b a\r\nINCR b\r\n".getBytes(StandardCharsets.UTF_8));
             transaction.send("MULTI\r\nRPUSH {b}jobs job\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
             blocked.send("BLPOP", "{b}jobs", "0");

@@ -93,6 +93,7 @@ class DemotedPrimaryTest {
                 TestClient producer = fleet.talk();
                 TestClient consumer = fleet.talk()) {
             producer.ask("SET where old");
+            fleet.awaitDone("a");
             ask(successor, "SET where new");
             address.target(successor.port());
 

@@ -221,9 +221,10 @@ class NearCacheTest {
     @Test
     void aFrozenOrKilledTrackingConnectionIsReplaced() throws IOException {
         cached(client, "GET k");
+        long resets = cache.meter().resets();
         freezeTracking();
         direct.ask("SET k new");
-        until(() -> cache.meter().resets() > 0);
+        until(() -> cache.meter().resets() > resets);
         assertThat(client.ask("GET k")).isEqualTo(bulk("new"));
         proxy.become(Fault.NONE);
         assertThat(cached(client, "GET k")).isEqualTo(bulk("new"));
