@@ -11,6 +11,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -22,6 +24,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -52,6 +55,7 @@ final class HttpListener implements AutoCloseable {
     private final ExecutorService threads =
             Executors.newCachedThreadPool(new DefaultThreadFactory("clockwise-admin", true));
     private final Function<HttpRequest, FullHttpResponse> answers;
+    private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final int most;
     private final InetSocketAddress address;
 
@@ -83,10 +87,12 @@ final class HttpListener implements AutoCloseable {
             close();
             throw new IOException("the admin " + new ListenRefusal(options.address(), bound.cause()), bound.cause());
         }
+        channels.add(bound.channel());
         address = (InetSocketAddress) bound.channel().localAddress();
     }
 
     private void accept(Channel channel, @Nullable TlsFiles tls) {
+        channels.add(channel);
         if (tls != null) {
             SslHandler handler = tls.handler(channel.alloc(), FOR_FIRST_REQUEST);
             handler.setCloseNotifyFlushTimeoutMillis(1); // a peer that does not read must not keep its descriptor
@@ -179,6 +185,9 @@ final class HttpListener implements AutoCloseable {
 
     @Override
     public void close() {
+        // Through the pipelines, so that TLS clients get close_notify. The end of the loop would only close the
+        // sockets.
+        Future<?> unusedClose = channels.close().awaitUninterruptibly();
         loop.close();
         var unused = threads.shutdownNow();
     }
