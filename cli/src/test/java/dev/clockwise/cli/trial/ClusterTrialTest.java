@@ -95,7 +95,7 @@ class ClusterTrialTest {
             LocalCluster cluster = site.own(LocalCluster.start(binary, 3, 1, "--cluster-node-timeout", "15000"));
             LocalRedis joiner = cluster.spare();
             ClusterTraffic traffic = site.own(new ClusterTraffic(cluster.name(), 5000));
-            Program move = site.startMove(cluster.name(), ADD, ClusterNodes.server(joiner), "--throttle", "200keys/s");
+            Program move = site.startMove(cluster.name(), ADD, ClusterNodes.server(joiner), "--throttle", "50keys/s");
             move.awaitLine(ATOMIC);
             for (LocalRedis replica : cluster.replicas()) {
                 assertThat(ClusterNodes.ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK");
