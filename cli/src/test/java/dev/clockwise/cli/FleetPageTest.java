@@ -235,7 +235,7 @@ class FleetPageTest extends InBrowser {
         open("fleet");
         browser.eval("""
                 window.alarms = new Set();
-                new MutationObserver(() => document.querySelector('.state:is(.failing, .warning):not([data-kind=silent]), tr.down')
+                new MutationObserver(() => document.querySelector('.state:is(.failing, .warning), tr.down')
                   && alarms.add(document.querySelector('.state').textContent))
                   .observe(document.body, { subtree: true, childList: true, attributes: true });
                 0
@@ -252,6 +252,9 @@ class FleetPageTest extends InBrowser {
         assertThat(text("[aria-current=step]")).isEqualTo("Copy");
         assertThat(texts(".flows li")).hasSize(4).allMatch(flow -> flow.contains("→ 5"));
         check("move");
+        // Axe blocks the page, which may take that for a silent router.
+        await(".state h1", "of keys are moving.");
+        browser.eval("alarms.forEach(alarm => alarm.includes('This router does not answer.') && alarms.delete(alarm))");
 
         CommandRun.expecting(0, "move -t " + page.topology() + " --patience 10 --cancel");
         slow.join();

@@ -29,9 +29,6 @@ abstract class InBrowser {
 
     private static final String LESSON_PARTS = ".say p, .panel > *, .disc, figcaption, .commands";
 
-    /** The middle rows of a large fleet, which are like the others. Axe would take most of a minute for them. */
-    private static final String ALIKE = ".fleet tbody tr:nth-child(n+13):not(:last-child)";
-
     @TempDir
     Path folder = Path.of("");
 
@@ -117,8 +114,7 @@ abstract class InBrowser {
         String where = browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(
                         browser.eval(
-                                "axe.run({ exclude: ['" + ALIKE
-                                        + "'] }, { preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
+                                "axe.run({ preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
                 .as(where)
                 .isEmpty();
         assertNothingOverlaps(parts);

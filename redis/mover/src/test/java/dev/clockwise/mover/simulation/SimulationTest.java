@@ -76,7 +76,7 @@ class SimulationTest {
 
     /** Another JVM has other identity hashes, and another order in {@code Set.of}. */
     @Test
-    @Tag("exhaustive")
+    @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void anotherJvmWritesTheSameTraces(@TempDir Path folder) throws IOException, InterruptedException {
         Path file = folder.resolve("traces.txt");

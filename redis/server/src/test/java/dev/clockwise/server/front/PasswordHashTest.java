@@ -16,11 +16,13 @@ class PasswordHashTest {
 
     @Test
     @Tag("long")
-    void aNewHashIsReadAndKnowsItsPassword() {
+    void knowsItsPasswordAndNoOther() {
         PasswordHash hash = PasswordHash.of("pässword".toCharArray());
         assertThat(hash.text()).startsWith("pbkdf2-sha256:600000:");
         PasswordHash read = PasswordHash.parse(hash.text());
         assertThat(read.matches("pässword".toCharArray())).isTrue();
+        assertThat(read.matches("passwort".toCharArray())).isFalse();
+        assertThat(read.matches(new char[0])).isFalse();
         assertThat(read.text()).isEqualTo(hash.text());
     }
 
@@ -28,7 +30,6 @@ class PasswordHashTest {
     void isThatOfOtherPrograms() {
         assertThat(PasswordHash.parse(FOREIGN).matches("right".toCharArray())).isTrue();
         assertThat(PasswordHash.parse(FOREIGN).matches("wrong".toCharArray())).isFalse();
-        assertThat(PasswordHash.parse(FOREIGN).matches(new char[0])).isFalse();
         assertThat(PasswordHash.parse(FOREIGN).matches("x".repeat(2000).toCharArray()))
                 .isFalse();
     }
