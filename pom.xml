@@ -4,7 +4,7 @@
 
   <groupId>dev.clockwise</groupId>
   <artifactId>clockwise-parent</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
 
   <name>Clockwise</name>
@@ -48,6 +48,10 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</argLine>
     <!-- More of that, which depends on the machine. -->
     <test.pages/>
+    <!-- Selects the tests that only compute: see the profiles cpu-bound and serial. -->
+    <cpuBound.tags>cpu-bound</cpuBound.tags>
+    <!-- Names the directories of one test run, so that two can run at once: see the profile prebuilt. -->
+    <test.step>prebuilt</test.step>
     <!-- A test that hangs fails after so long. -->
     <test.timeout>10m</test.timeout>
     <!-- javac lint categories that only newer JDKs know: see the profile jdk-21. -->
@@ -747,9 +751,25 @@
       </properties>
     </profile>
 
-    <!-- Runs the tests that are already compiled on another Java: mvn test -Dfast -Dtest.jvm=JDK/bin/java -->
+    <!-- Only the tests that have no server and no timeout. They tolerate any load, so ./verify runs them in the background. -->
     <profile>
-      <id>other-java</id>
+      <id>cpu-bound</id>
+      <properties>
+        <groups>${cpuBound.tags}</groups>
+      </properties>
+    </profile>
+
+    <!-- All other tests. -->
+    <profile>
+      <id>serial</id>
+      <properties>
+        <groups>!(${cpuBound.tags})</groups>
+      </properties>
+    </profile>
+
+    <!-- Runs tests that are already compiled, on the given Java: mvn test -Dfast -Dtest.jvm=JDK/bin/java -->
+    <profile>
+      <id>prebuilt</id>
       <activation>
         <property>
           <name>test.jvm</name>
@@ -757,6 +777,20 @@
       </activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-resources</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>default-testResources</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -780,7 +814,8 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <jvm>${test.jvm}</jvm>
-              <reportsDirectory>${project.build.directory}/surefire-reports-other-java</reportsDirectory>
+              <reportsDirectory>${project.build.directory}/surefire-reports/${test.step}</reportsDirectory>
+              <tempDir>surefire-${test.step}</tempDir>
             </configuration>
           </plugin>
         </plugins>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
   </parent>
 
   <artifactId>clockwise-cli</artifactId>
@@ -14,8 +14,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- These tests mostly wait for servers, so two run side by side. -->
-    <forkCount>2</forkCount>
     <!-- The launcher builds under another name, and then moves the jar over the one that may be running. -->
     <runnable>clockwise</runnable>
     <!-- docs/frameworks.md names this version too. -->

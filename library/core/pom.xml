@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,8 +14,8 @@
   <description>Topologies, placements, movement and balance: no I/O, no threads.</description>
 
   <properties>
-    <!-- Most modules wait for this one, so its tests use two cores. -->
-    <forkCount>2</forkCount>
+    <!-- No test here has a server or a timeout. -->
+    <cpuBound.tags>any() | none()</cpuBound.tags>
     <!-- Its long tests compute much, so they get the optimizing compiler. -->
     <argLine>-XX:+UseParallelGC</argLine>
   </properties>
@@ -116,6 +116,15 @@
               </signaturesFiles>
             </configuration>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Line coverage: mvn -Pcoverage -pl :clockwise-core -am verify. ./verify measures it for CI. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,7 +14,8 @@
   <description>How other systems place keys, why two of them disagree, and how to leave them.</description>
 
   <properties>
-    <forkCount>2</forkCount>
+    <!-- No test here has a server or a timeout. -->
+    <cpuBound.tags>any() | none()</cpuBound.tags>
   </properties>
 
   <dependencies>

@@ -5,18 +5,13 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>clockwise-topology</artifactId>
   <name>Clockwise topology</name>
   <description>The topology document, and the stores that agree on it.</description>
-
-  <properties>
-    <!-- Most modules wait for this one, so its tests use two cores. -->
-    <forkCount>2</forkCount>
-  </properties>
 
   <dependencies>
     <dependency>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.clockwise</groupId>
     <artifactId>clockwise-parent</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,8 +14,6 @@
   <description>Sends each command to the node that owns its key.</description>
 
   <properties>
-    <!-- These tests mostly wait for servers, so three run side by side. -->
-    <forkCount>3</forkCount>
     <jedis-client.version>7.5.3</jedis-client.version>
   </properties>
 

@@ -7,11 +7,13 @@ import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How far it was proved that adopting moves nothing. */
+@Tag("cpu-bound")
 class AdoptProofTest {
 
     @TempDir

@@ -19,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The figures of {@code docs/choosing.md} are those that its commands give. */
 @Tag("long")
+@Tag("cpu-bound")
 class ChoosingTest {
 
     private static final String NONE = "–";

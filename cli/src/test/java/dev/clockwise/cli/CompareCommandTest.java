@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
+@Tag("cpu-bound")
 class CompareCommandTest {
 
     private static final Map<String, PlacementRule> RULES = Map.of(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands with a custom ring that resembles another system's: shares in single precision, a listed tie, a key
  * prefix.
  */
+@Tag("cpu-bound")
 class CustomRingCommandTest {
 
     private static final String HEAD = "clockwise: 1\nepoch: 1\nplacement:\n";

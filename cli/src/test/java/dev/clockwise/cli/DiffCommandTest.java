@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** {@code clockwise diff}, by the differences that are met in the field. */
+@Tag("cpu-bound")
 class DiffCommandTest {
 
     @TempDir

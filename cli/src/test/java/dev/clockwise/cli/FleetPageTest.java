@@ -42,6 +42,7 @@ import tools.jackson.databind.JsonNode;
  * 1,440 and 390 pixels, light and dark.
  */
 @ExtendWith(StateFolder.class)
+@Tag("long")
 class FleetPageTest extends InBrowser {
 
     private static final String SCREENSHOTS = System.getProperty("clockwise.screenshots", "");
@@ -361,7 +362,7 @@ class FleetPageTest extends InBrowser {
     @Test
     void bothViewsWorkBelowAPathOfAProxy() throws Exception {
         String admin = page().url();
-        int port = FreePorts.take(1).get(0);
+        int port = FreePorts.take();
         RunningPeer nginx = closed(new RunningPeer("nginx"));
         Path file = Files.writeString(nginx.directory().resolve("nginx.conf"), """
                 daemon off; master_process off; pid pid; error_log stderr; events {}

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("cpu-bound")
 class ImportCommandTest {
 
     private static final String EXAMPLE = ExampleFiles.path("twemproxy.yml");

@@ -3,17 +3,15 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.Chromium;
-import dev.clockwise.testkit.Peer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -32,28 +30,34 @@ abstract class InBrowser {
     @TempDir
     Path folder = Path.of("");
 
-    Chromium browser;
+    /** Shared by the tests of a class. Each test gets a new tab. */
+    @SuppressWarnings("NullAway.Init")
+    static Chromium browser;
 
     /** What the address of every request must begin with. */
     abstract String home();
 
     @BeforeAll
-    static void needsChromium() {
-        Peer.named("chromium").require();
+    static void startBrowser(@TempDir Path profile) throws IOException {
+        browser = new Chromium(profile);
     }
 
-    @BeforeEach
-    void startBrowser() throws IOException {
-        browser = new Chromium(Files.createDirectory(folder.resolve("profile")));
+    @AfterAll
+    static void closeBrowser() {
+        if (browser != null) { // It is null if the tests were skipped.
+            browser.close();
+        }
     }
 
     @AfterEach
     void nothingWentWrong() {
-        try (Chromium ending = browser) {
-            assertThat(ending.complaints()).isEmpty();
-            assertThat(ending.events("Network.requestWillBeSent"))
+        try {
+            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.events("Network.requestWillBeSent"))
                     .extracting(event -> event.at("/request/url").asString())
                     .allMatch(url -> url.startsWith("data:") || url.startsWith(home()));
+        } finally {
+            browser.reset();
         }
     }
 

@@ -204,7 +204,7 @@ class MoveUnderTrafficTest {
 
     /** Returns the example's first pool, with these servers. */
     private Path writeByTwemproxy(List<String> keys, List<RedisServer> servers) throws Exception {
-        int port = FreePorts.take(1).get(0);
+        int port = FreePorts.take();
         String text = Files.readString(Path.of(ExampleFiles.path("twemproxy.yml")))
                 .replaceFirst("(?s)pages:.*", "")
                 .replace("timeout: 400", "timeout: 60000")
@@ -220,13 +220,7 @@ class MoveUnderTrafficTest {
                         new TestClient(port).close();
                         return true;
                     },
-                    List.of(
-                            "-c",
-                            pool.toString(),
-                            "-a",
-                            "127.0.0.1",
-                            "-s",
-                            "" + FreePorts.take(1).get(0)));
+                    List.of("-c", pool.toString(), "-a", "127.0.0.1", "-s", "" + FreePorts.take()));
             try (TestClient client = new TestClient(port)) {
                 for (String key : keys) {
                     assertThat(client.ask("SET " + key + " " + key)).startsWith("+OK");

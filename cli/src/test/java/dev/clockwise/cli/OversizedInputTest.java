@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code -Xmx256m}, an input beyond a limit is refused by the name of that limit. */
 @Tag("long")
+@Tag("cpu-bound")
 class OversizedInputTest {
 
     @TempDir

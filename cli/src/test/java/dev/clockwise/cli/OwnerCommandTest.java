@@ -17,9 +17,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
+@Tag("cpu-bound")
 class OwnerCommandTest {
 
     private static final Placement RING = Placement.ring("a", "b", "c");

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -26,6 +27,7 @@ class PasswordCommandTest {
     }
 
     @Test
+    @Tag("long")
     void printsTheHashOfTheFirstLine() {
         CommandRun run = of("correct horse\r\nnot this\n");
         assertThat(run.code()).isZero();

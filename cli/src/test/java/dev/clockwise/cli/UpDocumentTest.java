@@ -3,6 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.cli.terminal.Version;
+import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -208,16 +209,10 @@ class UpDocumentTest {
                         HttpResponse.BodyHandlers.ofString());
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
-    }
-
     @Test
     void aPortForOperatorsThatIsTakenStartsNothing() throws Exception {
         topology(1);
-        int clients = freePort();
+        int clients = FreePorts.take();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Path file = folder.resolve("server.yaml");
             Files.writeString(file, TWO.formatted(taken.getLocalPort(), clients));

@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,7 +54,7 @@ class LookupDuringUpdatesTest {
             Map<Long, Placement> built = new HashMap<>();
             int answers = 0;
             for (Future<List<Answer>> reader : readers) {
-                for (Answer answer : reader.get(60, TimeUnit.SECONDS)) {
+                for (Answer answer : reader.get()) {
                     Placement placement = built.computeIfAbsent(
                             answer.epoch, epoch -> Placement.of(history.getOrDefault(epoch, Topology.of())));
                     assertThat(placement.owners(answer.key, 2)).isEqualTo(answer.owners);

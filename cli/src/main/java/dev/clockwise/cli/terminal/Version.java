@@ -4,7 +4,7 @@ package dev.clockwise.cli.terminal;
 public final class Version {
 
     /** What {@code --version} prints. */
-    public static final String NUMBER = "1.0.0";
+    public static final String NUMBER = "1.1.0";
 
     private Version() {}
 }

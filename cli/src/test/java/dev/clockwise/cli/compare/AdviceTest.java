@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Advice follows the figures of its own comparison: a threshold on either side of a figure turns it. */
+@Tag("cpu-bound")
 class AdviceTest {
 
     private static Topology nodes(PlacementRule rule, int count) {

@@ -17,13 +17,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node joins a real cluster, leaves and returns under checked traffic, while the mover's process is killed at random. */
+/** A node joins a real cluster, leaves and returns under checked traffic, while the mover's process is killed mid-move. */
 @Tag("long")
 class ClusterTrialTest {
     private static final String ADD = "--add";
     private static final String REMOVE = "--remove";
     private static final String BY_KEY = "moving slot by slot";
     private static final String ATOMIC = "the servers move ranges";
+
+    /** The mover is killed after at most this many slots of a run have moved. */
+    private static final int MAX_SLOTS_BEFORE_KILL = 20;
+
+    /** The mover is paused once this many slots have moved during one failover, so that the move outlasts all three. */
+    private static final int MAX_SLOTS_PER_FAILOVER = 800;
 
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -34,7 +40,7 @@ class ClusterTrialTest {
                 RedisServer.version(),
                 RedisServer.version().isAtLeast(8, 4) ? ATOMIC : BY_KEY,
                 0,
-                "0.02",
+                "0.04",
                 1,
                 ADD,
                 REMOVE,
@@ -43,12 +49,12 @@ class ClusterTrialTest {
 
     @Test
     void aSmallShareOnRedis8() throws Exception {
-        trial(OtherServers.redis8(), ATOMIC, 0, "0.02", 1, ADD);
+        trial(OtherServers.redis8(), ATOMIC, 0, "0.04", 1, ADD);
     }
 
     @Test
     void aSmallShareOnValkey() throws Exception {
-        trial(OtherServers.valkey(), ATOMIC, 0, "0.02", 1, ADD);
+        trial(OtherServers.valkey(), ATOMIC, 0, "0.04", 1, ADD);
     }
 
     @Test
@@ -98,24 +104,36 @@ class ClusterTrialTest {
             Program move = site.startMove(cluster.name(), ADD, ClusterNodes.server(joiner), "--throttle", "50keys/s");
             move.awaitLine(ATOMIC);
             for (LocalRedis replica : cluster.replicas()) {
+                int slotsBefore = slotsOf(joiner);
                 assertThat(ClusterNodes.ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK");
                 ClusterNodes.until(
-                        "the replica is promoted",
-                        () -> ClusterNodes.ask(replica, "ROLE").startsWith("master"));
+                        "the replica is promoted, or the move gets ahead",
+                        () -> isPrimary(replica) || slotsOf(joiner) - slotsBefore > MAX_SLOTS_PER_FAILOVER);
+                if (!isPrimary(replica)) {
+                    move.signal("STOP");
+                    ClusterNodes.until("the replica is promoted", () -> isPrimary(replica));
+                    move.signal("CONT");
+                }
             }
-            assertThat(ClusterNodes.view(joiner).self().slotCount())
-                    .as("the move goes on")
-                    .isLessThan(ClusterView.SLOTS / 4);
+            assertThat(slotsOf(joiner)).as("the move goes on").isLessThan(ClusterView.SLOTS / 4);
             move.awaitSuccess();
 
             List<LocalRedis> primaries = Stream.concat(cluster.replicas().stream(), Stream.of(joiner))
                     .toList();
             ClusterNodes.assertAgree(Stream.concat(primaries.stream(), cluster.primaries().stream())
                     .toList());
-            assertThat(ClusterNodes.view(joiner).self().slotCount()).isEqualTo(ClusterView.SLOTS / 4);
+            assertThat(slotsOf(joiner)).isEqualTo(ClusterView.SLOTS / 4);
             int keys = traffic.finish();
             assertThat(keysAt(primaries)).isEqualTo(keys);
         }
+    }
+
+    private static boolean isPrimary(LocalRedis node) {
+        return ClusterNodes.ask(node, "ROLE").startsWith("master");
+    }
+
+    private static int slotsOf(LocalRedis node) {
+        return ClusterNodes.view(node).self().slotCount();
     }
 
     private static int keysAt(List<LocalRedis> primaries) {
@@ -144,20 +162,31 @@ class ClusterTrialTest {
             for (String change : changes) {
                 boolean joins = change.equals(ADD);
                 String node = ClusterNodes.server(joiner) + (joins ? "=" + weight : "");
+                double share = joins ? Double.parseDouble(weight) : 0;
+                double goal = ClusterView.SLOTS * share / (3 + share);
                 for (int kill = 0; kill < kills; kill++) {
-                    // The throttle leaves work for the later kills.
+                    int slotsBefore = slotsOf(joiner);
+                    // At this rate the keys that remain would take many times longer than the wait below.
                     Program move = site.startMove(
-                            cluster.name(), change, node, "--throttle", replicas == 0 ? "200keys/s" : "600keys/s");
-                    move.awaitLine(kills == 1 ? driver : "\\{|.* (joins|leaves) |closing|" + driver);
-                    Thread.sleep(random.nextInt(kills == 1 ? 100 : 700));
+                            cluster.name(), change, node, "--throttle", replicas == 0 ? "1keys/s" : "20keys/s");
+                    if (kill % 2 == 0) {
+                        int slots = 1 + random.nextInt(MAX_SLOTS_BEFORE_KILL);
+                        move.awaitLine(driver);
+                        ClusterNodes.until(
+                                "slots move",
+                                () -> Math.abs(slotsOf(joiner) - slotsBefore) >= slots || !move.isAlive());
+                        assertThat(move.isAlive()).as("%s is running", move).isTrue();
+                    } else {
+                        move.awaitLine(".* (joins|leaves) |closing|" + driver);
+                    }
                     move.kill();
+                    assertThat((double) slotsOf(joiner))
+                            .as("slots remain to be moved after the kill, seed %d", seed)
+                            .isNotCloseTo(goal, within(1.0));
                 }
                 site.startMove(cluster.name(), change, node).awaitSuccess();
                 ClusterNodes.assertAgree(joins ? all : others);
-                double share = joins ? Double.parseDouble(weight) : 0;
-                assertThat((double) ClusterNodes.view(joiner).self().slotCount())
-                        .as("seed %d", seed)
-                        .isCloseTo(ClusterView.SLOTS * share / (3 + share), within(1.0));
+                assertThat((double) slotsOf(joiner)).as("seed %d", seed).isCloseTo(goal, within(1.0));
             }
             int keys = traffic.finish();
             List<LocalRedis> primaries = Stream.concat(cluster.primaries().stream(), Stream.of(joiner))

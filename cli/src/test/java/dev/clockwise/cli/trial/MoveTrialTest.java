@@ -97,8 +97,7 @@ class MoveTrialTest {
         site.publish(keepers.source(), network.toServers(site.startServers()));
         for (String name : List.of("router-1", "router-2", "router-3", "witness")) {
             String settings = WHOLE ? "" : ", timeouts: { connect: 60s, reply: 60s }";
-            Site.Router router =
-                    site.startRouter(name, FreePorts.take(1).get(0), keepers.sourceFor(name, network), settings);
+            Site.Router router = site.startRouter(name, FreePorts.take(), keepers.sourceFor(name, network), settings);
             router.program().awaitLine("serving");
             routers.add(router);
         }

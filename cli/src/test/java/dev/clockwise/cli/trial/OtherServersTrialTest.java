@@ -35,7 +35,7 @@ class OtherServersTrialTest {
                     .toString();
             model.addBigKeys(4000, name -> true);
             model.fill(site.servers.get(0), name -> true);
-            int port = FreePorts.take(1).get(0);
+            int port = FreePorts.take();
             site.startRouter("router", port, source, ", timeouts: { connect: 60s, reply: 60s }")
                     .program()
                     .awaitLine("serving");

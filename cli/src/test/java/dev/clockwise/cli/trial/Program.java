@@ -45,6 +45,11 @@ final class Program implements AutoCloseable {
 
     /** The command for a class of this JVM's class path. Many share the machine, so it starts cheaply. */
     static List<String> java(Class<?> main, String... options) {
+        return java(System.getProperty("java.class.path"), main, options);
+    }
+
+    /** Returns the same command for another class path. */
+    static List<String> java(String classPath, Class<?> main, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -53,7 +58,7 @@ final class Program implements AutoCloseable {
                 "-Xms64m",
                 "-Xmx512m",
                 "-cp",
-                System.getProperty("java.class.path")));
+                classPath));
         command.addAll(List.of(options));
         command.add(main.getName());
         return command;

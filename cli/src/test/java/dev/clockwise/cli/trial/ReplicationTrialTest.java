@@ -2,33 +2,14 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.Node;
-import dev.clockwise.Placement;
-import dev.clockwise.Topology;
-import dev.clockwise.hash.HashTag;
-import dev.clockwise.hash.PositionHash;
 import dev.clockwise.local.RedisBinary;
-import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.Fault;
-import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.TestClient;
-import dev.clockwise.topology.StoreSource;
-import dev.clockwise.topology.Stores;
-import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
-import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.store.Store;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Five servers and two routers on etcd, under one fault after another, while clients keep what was acknowledged. */
 @Tag("long")
 class ReplicationTrialTest {
-
-    private static final String SETTINGS = ", checks: { period: 200ms, good: 2 }, timeouts: { connect: 1s, reply: 2s }";
 
     @Test
     void twoReplicasLoseNoAcknowledgedWrite() throws Exception {
@@ -73,42 +52,21 @@ class ReplicationTrialTest {
     private static final class Trial {
 
         private final Site site;
-        private final RedisBinary binary;
+        private final ReplicatedServers servers;
         private final int replicas;
-        private final Ensemble etcd;
-        private final String store;
-        private final List<FaultProxy> proxies = new ArrayList<>();
         private final List<Program> routers = new ArrayList<>();
         private final List<Integer> ports = FreePorts.take(2);
-        private final TopologySource source;
 
         Trial(Site site, RedisBinary binary, int replicas) throws Exception {
             this.site = site;
-            this.binary = binary;
+            this.servers = new ReplicatedServers(site, binary);
             this.replicas = replicas;
-            etcd = site.own(Ensemble.start("etcd", 1));
-            store = etcd.name("/fleet");
-            List<Node> nodes = new ArrayList<>();
-            for (int port : site.startServers(binary)) {
-                proxies.add(site.own(FaultProxy.start(port)));
-                nodes.add(Node.of("n" + nodes.size())
-                        .withAddress(
-                                "redis://127.0.0.1:" + proxies.get(nodes.size()).port()));
-            }
-            try (Store opened = Stores.open(store)) {
-                StoreSource.create(
-                        opened,
-                        Revision.of(
-                                1, Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes)),
-                        "first",
-                        false);
-            }
-            source = site.own(TopologySource.open(store));
         }
 
         void run() throws Exception {
             for (int port : ports) {
-                routers.add(site.startRouter("router-" + routers.size(), port, store, SETTINGS)
+                routers.add(site.startRouter(
+                                "router-" + routers.size(), port, servers.store, ReplicatedServers.ROUTER_SETTINGS)
                         .program());
             }
             for (Program router : routers) {
@@ -118,124 +76,69 @@ class ReplicationTrialTest {
             try (ledger) {
                 ledger.start();
                 ledger.awaitWrites(ports);
-                site.startMove(store, "--replicas", "" + replicas, "--patience", "5", "--no-save")
+                site.startMove(servers.store, "--replicas", "" + replicas, "--patience", "5", "--no-save")
                         .awaitSuccess();
                 failNodes(ledger);
                 loseStore(ledger);
             }
             ledger.verify(ports.get(0));
-            Program.until("equal copies", () -> differences().isEmpty());
+            Program.until("equal copies", () -> servers.differences().isEmpty());
 
             // A router that dies leaves its open writes at their primaries only. An audit copies them.
             try (ledger) {
                 ledger.start();
                 ledger.awaitWrites(ports);
-                kill(0);
-                awaitState(0, Member.State.OUT_OF_SYNC);
-                restartEmpty(0);
+                servers.kill(0);
+                servers.awaitState(0, Member.State.OUT_OF_SYNC);
+                servers.restartEmpty(0);
                 routers.get(0).kill();
-                awaitAllInSync();
+                servers.awaitAllInSync();
                 ledger.awaitWrites(ports.subList(1, 2));
             }
-            site.startClockwise("audit", "-t", store, "--repair", "--yes").awaitSuccess();
-            assertThat(differences()).isEmpty();
+            site.startClockwise("audit", "-t", servers.store, "--repair", "--yes")
+                    .awaitSuccess();
+            assertThat(servers.differences()).isEmpty();
             ledger.verify(ports.get(1));
         }
 
         private void failNodes(Ledger ledger) throws Exception {
             ledger.awaitWrites(ports);
             List<Integer> dead = IntStream.range(1, replicas).boxed().toList();
-            dead.forEach(this::kill);
-            dead.forEach(node -> awaitState(node, Member.State.OUT_OF_SYNC));
+            dead.forEach(servers::kill);
+            dead.forEach(node -> servers.awaitState(node, Member.State.OUT_OF_SYNC));
             ledger.awaitWrites(ports);
             for (int node : dead) {
-                restartEmpty(node);
+                servers.restartEmpty(node);
             }
-            awaitAllInSync();
+            servers.awaitAllInSync();
 
             site.servers.get(3).signal("STOP");
-            awaitState(3, Member.State.OUT_OF_SYNC);
+            servers.awaitState(3, Member.State.OUT_OF_SYNC);
             ledger.awaitWrites(ports);
             site.servers.get(3).signal("CONT");
-            awaitAllInSync();
+            servers.awaitAllInSync();
 
-            proxies.get(4).cutOff("router-1");
-            awaitState(4, Member.State.OUT_OF_SYNC);
+            servers.proxies.get(4).cutOff("router-1");
+            servers.awaitState(4, Member.State.OUT_OF_SYNC);
             ledger.awaitWrites(ports);
-            assertThat(member(4).state()).isEqualTo(Member.State.OUT_OF_SYNC);
-            proxies.get(4).become(Fault.NONE);
-            awaitAllInSync();
+            assertThat(servers.member(4).state()).isEqualTo(Member.State.OUT_OF_SYNC);
+            servers.proxies.get(4).become(Fault.NONE);
+            servers.awaitAllInSync();
         }
 
         /** Writes go on without the store. A node that dies meanwhile is failed over when the store is back. */
         private void loseStore(Ledger ledger) throws Exception {
             ledger.awaitWrites(ports);
-            etcd.kill(0);
+            servers.etcd.kill(0);
             ledger.awaitWrites(ports);
-            kill(2);
-            restartEmpty(2);
-            String lost = member(2).incarnation();
-            etcd.restart(0);
-            Program.until("a new incarnation", () -> !member(2).incarnation().equals(lost));
-            awaitAllInSync();
-            ledger.awaitWrites(ports);
-        }
-
-        private void kill(int node) {
-            site.servers.get(node).close();
-        }
-
-        private void restartEmpty(int node) throws IOException, InterruptedException {
-            site.servers.set(node, site.own(RedisServer.start(binary)));
-            proxies.get(node).target(site.servers.get(node).port());
-        }
-
-        private Member member(int node) {
-            return source.current()
-                    .replication()
-                    .orElseThrow()
-                    .member("n" + node)
-                    .orElseThrow();
-        }
-
-        private void awaitState(int node, Member.State state) {
-            Program.until("n" + node + " " + state, () -> member(node).state() == state);
-        }
-
-        private void awaitAllInSync() {
+            servers.kill(2);
+            servers.restartEmpty(2);
+            String lost = servers.member(2).incarnation();
+            servers.etcd.restart(0);
             Program.until(
-                    "all nodes in sync",
-                    () -> source.current()
-                            .replication()
-                            .orElseThrow()
-                            .notInSync()
-                            .isEmpty());
-        }
-
-        /** The keys that are not equal at exactly their holders. */
-        private List<String> differences() throws IOException {
-            Map<String, Map<String, String>> copies = new TreeMap<>();
-            for (int node = 0; node < site.servers.size(); node++) {
-                try (TestClient talk = site.servers.get(node).connect()) {
-                    for (String key : Replies.flat(talk.ask("KEYS *"))) {
-                        if (!key.startsWith("clockwise:") && !key.startsWith("brief")) {
-                            String value = talk.ask("DUMP " + key)
-                                    + talk.ask("TTL " + key).equals(":-1\r\n");
-                            copies.computeIfAbsent(key, none -> new TreeMap<>()).put("n" + node, value);
-                        }
-                    }
-                }
-            }
-            Placement placement = Placement.of(source.current().topology());
-            return copies.entrySet().stream()
-                    .filter(key -> new HashSet<>(key.getValue().values()).size() > 1
-                            || !key.getValue()
-                                    .keySet()
-                                    .equals(placement.owners(key.getKey()).stream()
-                                            .map(Node::id)
-                                            .collect(Collectors.toSet())))
-                    .map(Map.Entry::getKey)
-                    .toList();
+                    "a new incarnation", () -> !servers.member(2).incarnation().equals(lost));
+            servers.awaitAllInSync();
+            ledger.awaitWrites(ports);
         }
     }
 }

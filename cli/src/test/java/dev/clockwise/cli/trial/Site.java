@@ -113,11 +113,16 @@ final class Site implements AutoCloseable {
 
     /** Starts {@code clockwise up}. The settings are fields of its cluster, each behind a comma. */
     Router startRouter(String name, int port, String source, String settings) throws IOException {
+        return startRouter(clockwise(), name, port, source, settings);
+    }
+
+    /** Starts {@code up} with the given command, such as that of an older release. */
+    Router startRouter(List<String> command, String name, int port, String source, String settings) throws IOException {
         Path document = Files.writeString(
                 file(name + ".yaml"),
                 "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: " + name + ", listen: \"127.0.0.1:" + port
                         + "\", topology: \"" + source + "\"" + settings + " }]\n");
-        return new Router(start(name, Program.with(clockwise(), "up", "-c", document.toString())), port);
+        return new Router(start(name, Program.with(command, "up", "-c", document.toString())), port);
     }
 
     /** Starts {@code clockwise move} to four or five nodes. */
@@ -139,7 +144,7 @@ final class Site implements AutoCloseable {
     }
 
     /** The benchmark names the launcher, so that it measures what users run. */
-    private static List<String> clockwise() {
+    static List<String> clockwise() {
         String launcher = System.getProperty("clockwise.launcher");
         return launcher == null ? Program.java(Clockwise.class) : List.of(launcher);
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever becomes of a configuration, it is read or refused in one line. */
 @Tag("long")
+@Tag("cpu-bound")
 class ImportFuzzTest {
 
     private static final String PIECES = "{}[],:;-#&*!|>'\"%@`\\ \t\n\r~?=<.0179aeE_$/";

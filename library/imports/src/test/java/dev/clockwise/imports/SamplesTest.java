@@ -6,10 +6,12 @@ import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole configurations: what is read of each, and each word that is said of it. */
+@Tag("cpu-bound")
 class SamplesTest {
 
     static List<String> all() {

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each importer reads a configuration the same, however it was saved, copied or wrapped. */
+@Tag("cpu-bound")
 class SavedFormsTest {
 
     private static final String CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: edge\ndata:\n";

@@ -13,6 +13,7 @@ import dev.clockwise.dialect.Dialects;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RunningPeer;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -20,7 +21,6 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +150,7 @@ class TopologyClientTest {
         Topology alive = Topology.of(server("a"), server("b"));
         TopologySource source = source(alive);
         MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));
-        change(source, client, alive.plus(Node.of("127.0.0.1:" + freePort())));
+        change(source, client, alive.plus(Node.of("127.0.0.1:" + FreePorts.take())));
         String value = write(client, source);
         change(source, client, alive);
         assertThat(client.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
@@ -174,7 +174,7 @@ class TopologyClientTest {
     private Node server(String id) throws Exception {
         RunningPeer peer = new RunningPeer("memcached");
         opened.push(peer);
-        int port = freePort();
+        int port = FreePorts.take();
         peer.start(
                 () -> {
                     new Socket(InetAddress.getLoopbackAddress(), port).close();
@@ -184,12 +184,6 @@ class TopologyClientTest {
         String address = "127.0.0.1:" + port;
         direct.put(address, ready(new MemcachedClient(AddrUtil.getAddresses(address))));
         return Node.of(id).withAddress("memcached://" + address);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static String address(Node node) {

@@ -41,7 +41,7 @@ class DisagreementsTest {
                     RouterPresence second = new RouterPresence(two.fleet(), Duration.ZERO, log::add)) {
                 first.start();
                 await().until(() -> direct.ask("CLIENT LIST").contains(",serves:"));
-                second.start();
+                second.start(Duration.ofMillis(10));
                 await().atMost(Duration.ofSeconds(30)).until(() -> !log.isEmpty());
                 assertThat(log.get(0))
                         .contains(one.fleet().options().nodes().name(), "another topology under the same version 1");

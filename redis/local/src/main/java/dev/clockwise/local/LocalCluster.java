@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,12 +21,7 @@ import java.util.stream.IntStream;
  */
 public final class LocalCluster implements AutoCloseable {
     private static final int SLOTS = 16_384;
-    private static final int ATTEMPTS = 20;
     private static final int START_SECONDS = 60;
-
-    /* A node also listens at its port + 10,000. Both stay below the ports that the system gives to outgoing connections. */
-    private static final int FIRST_PORT = 12_000;
-    private static final int LAST_PORT = 22_000;
 
     private static final String DEFAULTS =
             "--cluster-enabled yes --cluster-node-timeout 2000 --repl-diskless-sync-delay 0";
@@ -214,18 +207,9 @@ public final class LocalCluster implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted
      */
     public LocalRedis spare() throws IOException, InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
-                LocalRedis server = LocalRedis.start(binary, port, options.toArray(String[]::new));
-                servers.add(server);
-                return server;
-            } catch (BindException taken) {
-                if (attempt == ATTEMPTS) {
-                    throw taken;
-                }
-            }
-        }
+        LocalRedis server = LocalRedis.start(binary, options.toArray(String[]::new));
+        servers.add(server);
+        return server;
     }
 
     /**

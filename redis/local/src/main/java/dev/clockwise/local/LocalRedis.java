@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,12 +55,25 @@ public final class LocalRedis implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static LocalRedis start(String... options) throws IOException, InterruptedException {
+        return start(RedisBinary.chosen(), options);
+    }
+
+    /**
+     * Like {@link #start(String...)}, with a chosen program.
+     *
+     * @param binary the program
+     * @param options as on the command line of {@code redis-server}; options of the log have no effect
+     * @return the running server
+     * @throws IOException when it does not start; the message has the end of its log
+     * @throws InterruptedException when the calling thread is interrupted; nothing is left running
+     */
+    public static LocalRedis start(RedisBinary binary, String... options) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return start(freePort(), options);
-            } catch (BindException takenMeanwhile) {
+                return start(binary, LocalPorts.reserve(), options);
+            } catch (BindException takenByAnotherProgram) {
                 if (attempt == ATTEMPTS) {
-                    throw takenMeanwhile;
+                    throw takenByAnotherProgram;
                 }
             }
         }
@@ -169,12 +180,6 @@ public final class LocalRedis implements AutoCloseable {
             pid.completeExceptionally(taken ? new BindException(message) : new IOException(message));
         } catch (IOException failure) {
             pid.completeExceptionally(failure);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

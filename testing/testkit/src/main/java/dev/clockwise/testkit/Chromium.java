@@ -75,18 +75,32 @@ public final class Chromium implements AutoCloseable {
                     .buildAsync(
                             URI.create("ws://127.0.0.1:" + String.join("", Files.readAllLines(port))), new Listener())
                     .join();
-            JsonNode target =
-                    call("Target.createTarget", Map.of("url", "about:blank")).get("targetId");
-            tab = call("Target.attachToTarget", Map.of("targetId", target, "flatten", true))
-                    .get("sessionId")
-                    .asString();
-            Stream.of("Page", "Runtime", "Log", "Network").forEach(domain -> call(domain + ".enable", Map.of()));
-            call("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
-            resize(1440, 900);
+            openTab();
         } catch (IOException | RuntimeException | AssertionError e) {
             end(process);
             throw new IOException("Chromium did not start: " + Files.readString(log), e);
         }
+    }
+
+    /** Replaces the tab with an empty one that has the default settings, no cached files and no events. */
+    public void reset() {
+        JsonNode target = call("Target.getTargetInfo", Map.of()).at("/targetInfo/targetId");
+        tab = null;
+        call("Target.closeTarget", Map.of("targetId", target));
+        openTab();
+        call("Network.clearBrowserCache", Map.of());
+        events.clear();
+    }
+
+    private void openTab() {
+        JsonNode target =
+                call("Target.createTarget", Map.of("url", "about:blank")).get("targetId");
+        tab = call("Target.attachToTarget", Map.of("targetId", target, "flatten", true))
+                .get("sessionId")
+                .asString();
+        Stream.of("Page", "Runtime", "Log", "Network").forEach(domain -> call(domain + ".enable", Map.of()));
+        call("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+        resize(1440, 900);
     }
 
     /** The page was replaced before it answered. */

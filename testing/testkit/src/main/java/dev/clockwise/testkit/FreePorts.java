@@ -1,32 +1,27 @@
 package dev.clockwise.testkit;
 
+import dev.clockwise.local.LocalPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
-/** Ports for servers that restart. They lie below those of outgoing connections, so no client takes one meanwhile. */
+/** Ports for tests that need a number before anything listens on it. {@link LocalPorts} reserves them across JVMs. */
 public final class FreePorts {
 
     private FreePorts() {}
 
-    /** Distinct ports of the loopback address that are free now. */
-    public static List<Integer> take(int count) {
-        return ThreadLocalRandom.current()
-                .ints(20_000, 32_000)
-                .distinct()
-                .filter(FreePorts::isFree)
-                .limit(count)
-                .boxed()
-                .toList();
+    /** Returns a reserved loopback port. */
+    public static int take() {
+        try {
+            return LocalPorts.reserve();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
+    /** Returns distinct reserved loopback ports. */
+    public static List<Integer> take(int count) {
+        return Stream.generate(FreePorts::take).limit(count).toList();
     }
 }

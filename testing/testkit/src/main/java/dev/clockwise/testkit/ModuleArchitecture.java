@@ -10,12 +10,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The rules of construction that every module keeps, held by its compiled main classes: which packages it has, what each
  * of them may know, and what the module may use. A module's test extends this, and adds the rules of its own.
  */
+@Tag("cpu-bound")
 public abstract class ModuleArchitecture {
 
     private static final String VAGUE = ".*(Manager|Helper|Util|Utils|Impl|Service|Info|Data)";

@@ -4,9 +4,6 @@ import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +14,6 @@ import java.util.List;
  * <p>No Redis needs to be installed. {@code CLOCKWISE_REDIS} picks the program, as {@link RedisBinary#chosen()} reports. Thread-safe.
  */
 public final class RedisServer implements AutoCloseable {
-    private static final int ATTEMPTS = 5;
-
-    /** The port of the bus of a cluster is that of the server and this. */
-    private static final int BUS = 10_000;
-
     private final LocalRedis redis;
 
     private RedisServer(LocalRedis redis) {
@@ -42,15 +34,7 @@ public final class RedisServer implements AutoCloseable {
 
     /** The same with another program than the {@linkplain #version usual one}. */
     public static RedisServer start(RedisBinary binary, String... options) throws IOException, InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return start(binary, freePort(), options);
-            } catch (BindException takenMeanwhile) {
-                if (attempt == ATTEMPTS) {
-                    throw takenMeanwhile;
-                }
-            }
-        }
+        return start(binary, FreePorts.take(), options);
     }
 
     /**
@@ -63,7 +47,7 @@ public final class RedisServer implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static RedisServer start(int port, String... options) throws IOException, InterruptedException {
-        return start(version(), port == 0 ? freePort() : port, options);
+        return start(version(), port == 0 ? FreePorts.take() : port, options);
     }
 
     private static RedisServer start(RedisBinary binary, int port, String... options)
@@ -89,26 +73,6 @@ public final class RedisServer implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(interrupted);
-        }
-    }
-
-    /** A free port whose port of the cluster's bus is free too. */
-    private static int freePort() throws IOException {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int port = freePort(0);
-            if (port <= 65_535 - BUS && freePort(port + BUS) > 0) {
-                return port;
-            }
-        }
-        throw new IOException("no free port up to " + (65_535 - BUS) + " was found with one free " + BUS + " above it");
-    }
-
-    /** The port if it is free, any free one for 0; or -1. */
-    private static int freePort(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException taken) {
-            return -1;
         }
     }
 

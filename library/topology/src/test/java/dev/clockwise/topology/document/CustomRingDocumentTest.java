@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rings of other systems as data in a document: what a custom ring can say, and that nothing else need be said. */
+@Tag("cpu-bound")
 class CustomRingDocumentTest {
 
     /** Host and port, the port of memcached and none, names and a socket of the file system; a tie needs the order. */

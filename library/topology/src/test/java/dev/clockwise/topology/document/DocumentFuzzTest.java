@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whatever the bytes, there is a topology or one line that says why not. */
 @Tag("long")
+@Tag("cpu-bound")
 class DocumentFuzzTest {
 
     private static final String PIECES = "{}[],:-#&*!|>'\"%@`\\ \t\n\r~?=<.0179aeExn_";

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is written is read back equal, whatever the texts, and written again it is the same to the byte. */
 @Tag("long")
+@Tag("cpu-bound")
 class DocumentRoundTripTest {
 
     @ParameterizedTest

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A topology of 1,000 nodes with 64 tokens each fits into a store that takes a megabyte. */
+@Tag("cpu-bound")
 class LargestDocumentTest {
 
     /** What ZooKeeper (1 MiB) and etcd (1.5 MiB) take by default, less what they add. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every way of getting a document wrong has its own message: exact, on one line, at the right place. */
+@Tag("cpu-bound")
 class MalformedDocumentsTest {
 
     private static final String NAME = "topology.yaml";

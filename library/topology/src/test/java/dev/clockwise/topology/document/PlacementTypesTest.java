@@ -20,11 +20,13 @@ import dev.clockwise.placement.Tie;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The placements that a document can have, each with its options and its field of nodes. */
+@Tag("cpu-bound")
 class PlacementTypesTest {
 
     private static Topology parse(String document) {

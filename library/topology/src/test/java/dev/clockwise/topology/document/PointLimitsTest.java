@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** How many points nodes can name. */
 @Tag("long")
+@Tag("cpu-bound")
 class PointLimitsTest {
 
     private static final String OF_ONE = " of node \"0\" must be at most 1000000 in number (was 1000001): name fewer";

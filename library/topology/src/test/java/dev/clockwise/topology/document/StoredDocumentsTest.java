@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Documents that earlier commits wrote still open, with the owners and copies that those commits gave. */
+@Tag("cpu-bound")
 class StoredDocumentsTest {
 
     /** {@code owners} has a word for each key: the one-letter ids of its owner and its second copy. */

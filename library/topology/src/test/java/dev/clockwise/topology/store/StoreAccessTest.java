@@ -162,7 +162,7 @@ class StoreAccessTest {
     @Test
     @Tag("long")
     void tlsOfZooKeeper() throws Exception {
-        int port = FreePorts.take(1).get(0);
+        int port = FreePorts.take();
         // In this JVM, the client would see the server's settings: both read the same system properties.
         try (RunningPeer server = new RunningPeer("java")) {
             Files.write(

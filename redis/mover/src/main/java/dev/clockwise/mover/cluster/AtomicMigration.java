@@ -98,7 +98,7 @@ final class AtomicMigration {
                                         ? "CLUSTER CANCELSLOTMIGRATIONS"
                                         : "CLUSTER MIGRATION CANCEL ALL"));
             }
-            Pace.nap();
+            pace.nap();
         }
         return found;
     }

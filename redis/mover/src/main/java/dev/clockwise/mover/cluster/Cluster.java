@@ -12,6 +12,7 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -42,14 +43,16 @@ public final class Cluster {
             "NOPERM|NOAUTH|WRONGPASS|OOM|unknown (sub)?command|support disabled|payload version|Bad data format");
 
     private final ClusterAddress address;
+    private final MoverClock clock;
     private final Nodes nodes;
     private final Map<String, AsyncNodeClient> lines = new HashMap<>();
     private List<ClusterMember> members = List.of();
     private List<String> formerMembers = List.of();
     private String clientName = "";
 
-    private Cluster(ClusterAddress address, UnaryOperator<NodeOptions> options) {
+    private Cluster(ClusterAddress address, UnaryOperator<NodeOptions> options, MoverClock clock) {
         this.address = address;
+        this.clock = clock;
         nodes = Nodes.unfenced(given -> address.secured(options.apply(given)));
     }
 
@@ -59,7 +62,11 @@ public final class Cluster {
      * @throws IllegalArgumentException if the nodes do not let the work begin. A mover that runs reports in its result instead
      */
     public static <T> T visit(String name, UnaryOperator<NodeOptions> options, Function<Cluster, T> work) {
-        Cluster cluster = new Cluster(ClusterAddress.parse(name), options);
+        return visit(name, options, MoverClock.SYSTEM, work);
+    }
+
+    static <T> T visit(String name, UnaryOperator<NodeOptions> options, MoverClock clock, Function<Cluster, T> work) {
+        Cluster cluster = new Cluster(ClusterAddress.parse(name), options, clock);
         try {
             return work.apply(cluster);
         } catch (MoveException e) {
@@ -72,6 +79,10 @@ public final class Cluster {
     /** These servers are asked if no server in the cluster's name is a member. A move may have removed those. */
     public void alsoAsk(Collection<String> servers) {
         formerMembers = List.copyOf(servers);
+    }
+
+    MoverClock clock() {
+        return clock;
     }
 
     ClusterAddress address() {
@@ -112,11 +123,11 @@ public final class Cluster {
 
     /** Like {@link #read}, but it gives the nodes two seconds to answer and to agree. */
     public ClusterSnapshot readSettled(Collection<String> named) {
-        long start = System.nanoTime();
+        long start = clock.nanoTime();
         ClusterSnapshot now = read(named);
         while (!(now.problems().isEmpty() && now.disagreeing().isEmpty())
-                && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(2)) {
-            nodes.pause(TimeUnit.MILLISECONDS.toNanos(100)).join();
+                && clock.nanoTime() - start < TimeUnit.SECONDS.toNanos(2)) {
+            clock.sleep(Duration.ofMillis(100));
             now = read(named);
         }
         return now;

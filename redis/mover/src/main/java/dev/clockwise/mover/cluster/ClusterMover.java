@@ -75,6 +75,7 @@ public final class ClusterMover {
         this.cancels = cancels;
         others = new OtherMovers(cluster, cancels);
         pace = new Pace(
+                cluster.clock(),
                 throttle,
                 bytesPerKey,
                 () -> others.at(watched).stream().anyMatch(OtherMovers.Client::cancels),
@@ -133,7 +134,7 @@ public final class ClusterMover {
 
     /** Runs until the goal is reached, the move is stopped, or nothing has moved for 90 s. */
     public Result run() {
-        long start = System.nanoTime();
+        long start = cluster.clock().nanoTime();
         Patience patience = new Patience(start);
         while (true) {
             String problem = "the nodes do not carry out what they accept";
@@ -148,9 +149,9 @@ public final class ClusterMover {
                     return result(End.FAILED, start, problem);
                 }
                 alone = false;
-                Pace.nap();
+                pace.nap();
             }
-            patience.afterRound(System.nanoTime(), pace.slots() + pace.keys(), pace.wasStopped());
+            patience.afterRound(cluster.clock().nanoTime(), pace.slots() + pace.keys(), pace.wasStopped());
             if (patience.isOver()) {
                 return result(End.FAILED, start, problem);
             }
@@ -161,7 +162,8 @@ public final class ClusterMover {
     }
 
     private Result result(End end, long start, @Nullable String problem) {
-        return new Result(end, pace.slots(), pace.keys(), Duration.ofNanos(System.nanoTime() - start), problem);
+        return new Result(
+                end, pace.slots(), pace.keys(), Duration.ofNanos(cluster.clock().nanoTime() - start), problem);
     }
 
     private Optional<End> round() {

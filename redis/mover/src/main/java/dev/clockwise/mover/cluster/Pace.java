@@ -1,7 +1,7 @@
 package dev.clockwise.mover.cluster;
 
-import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Throttle;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -11,22 +11,31 @@ final class Pace {
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int NAP_MILLIS = 50;
 
+    private final MoverClock clock;
     private final long keysPerSecond;
     private final BooleanSupplier cancelled;
     private final BiConsumer<Integer, Long> report;
 
     private volatile boolean stopped;
-    private long lookedAt = System.nanoTime();
-    private long due = System.nanoTime();
+    private long lookedAt;
+    private long due;
     private long keys;
     private int slots;
 
     /** {@code cancelled} is asked once a second. */
-    Pace(Throttle throttle, long bytesPerKey, BooleanSupplier cancelled, BiConsumer<Integer, Long> report) {
+    Pace(
+            MoverClock clock,
+            Throttle throttle,
+            long bytesPerKey,
+            BooleanSupplier cancelled,
+            BiConsumer<Integer, Long> report) {
         long byBytes = throttle.bytesPerSecond() == 0
                 ? Long.MAX_VALUE
                 : Math.max(1, throttle.bytesPerSecond() / Math.max(1, bytesPerKey));
         this.keysPerSecond = throttle.keysPerSecond() == 0 ? byBytes : Math.min(byBytes, throttle.keysPerSecond());
+        this.clock = clock;
+        this.lookedAt = clock.nanoTime();
+        this.due = lookedAt;
         this.cancelled = cancelled;
         this.report = report;
     }
@@ -54,8 +63,8 @@ final class Pace {
     }
 
     boolean isStopped() {
-        if (!stopped && System.nanoTime() - lookedAt > LOOK_NANOS) {
-            lookedAt = System.nanoTime();
+        if (!stopped && clock.nanoTime() - lookedAt > LOOK_NANOS) {
+            lookedAt = clock.nanoTime();
             if (cancelled.getAsBoolean()) {
                 stop();
             }
@@ -73,18 +82,14 @@ final class Pace {
 
     /** Waits until the rates allow more work, or the move is stopped. */
     void await() {
-        while (due - System.nanoTime() > 0 && !isStopped()) {
+        while (due - clock.nanoTime() > 0 && !isStopped()) {
             nap();
         }
-        due = System.nanoTime() - Math.min(System.nanoTime() - due, TimeUnit.MILLISECONDS.toNanos(2 * NAP_MILLIS));
+        due = clock.nanoTime() - Math.min(clock.nanoTime() - due, TimeUnit.MILLISECONDS.toNanos(2 * NAP_MILLIS));
     }
 
-    static void nap() {
-        try {
-            Thread.sleep(NAP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MoveException("interrupted", e);
-        }
+    /** Waits for one polling interval. */
+    void nap() {
+        clock.sleep(Duration.ofMillis(NAP_MILLIS));
     }
 }

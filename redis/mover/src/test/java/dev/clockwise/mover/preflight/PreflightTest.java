@@ -129,13 +129,7 @@ class PreflightTest {
         assertThat(told(check(from, "127.0.0.1:1", false))).startsWith("REFUSED no-answer");
         assertThat(told(check(from, "localhost:" + from.port(), false))).startsWith("REFUSED same-server");
         assertThat(told(check(from, server("--replicaof", "127.0.0.1", "1")))).startsWith("REFUSED replica");
-        assertThat(told(check(
-                        from,
-                        server(
-                                "--cluster-enabled",
-                                "yes",
-                                "--cluster-port",
-                                "" + FreePorts.take(1).get(0)))))
+        assertThat(told(check(from, server("--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.take()))))
                 .startsWith("REFUSED cluster");
         assertThat(told(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
                 .startsWith("REFUSED rights")

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No seed harms a replicated fleet with all rules of the protocol. Without any one rule, some of the same seeds do. */
+@Tag("cpu-bound")
 class ReplicationSimulationTest {
     private static final int PLOTS = ReplicationPlot.values().length;
     private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);

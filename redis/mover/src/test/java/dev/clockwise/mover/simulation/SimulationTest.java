@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** No seed shows harm with all rules of the protocol. Without any one rule, some of the same seeds do. */
 @Tag("long")
+@Tag("cpu-bound")
 class SimulationTest {
     private static final int PLOTS = Plot.values().length;
     private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);

@@ -381,8 +381,7 @@ class AdminAccessTest {
 
     @Test
     void itsPortIsFreeAsSoonAsItIsClosed() throws IOException {
-        InetSocketAddress address =
-                new InetSocketAddress(HERE.getAddress(), FreePorts.take(1).get(0));
+        InetSocketAddress address = new InetSocketAddress(HERE.getAddress(), FreePorts.take());
         for (int i = 0; i < 100; i++) {
             try (Admin admin = admin(new AdminOptions(address, null, null))) {
                 new Socket(address.getAddress(), admin.address().getPort()).close();

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("cpu-bound")
 class PasswordHashTest {
 
     /** Made by Python's {@code hashlib.pbkdf2_hmac}. */

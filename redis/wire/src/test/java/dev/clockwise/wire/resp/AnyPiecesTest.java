@@ -7,9 +7,11 @@ import dev.clockwise.wire.Limits;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Frames and errors do not depend on the pieces that bytes arrive in; and nothing else is thrown. */
+@Tag("cpu-bound")
 class AnyPiecesTest {
 
     private static final Limits SMALL = new Limits(60, 5, 20);

@@ -7,9 +7,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** However few bytes arrive at a time, each is looked at a fixed number of times; those of blobs are not. */
+@Tag("cpu-bound")
 class LookedAtOnceTest {
 
     /** For a line end, for the first byte of a line, and for what they mean. */

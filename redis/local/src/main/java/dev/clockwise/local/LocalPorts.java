@@ -1,0 +1,84 @@
+package dev.clockwise.local;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Allocates loopback TCP ports that stay reserved while no server listens on them: before a start, and between a crash and
+ * a restart. Thread-safe.
+ *
+ * <p>The ports lie below the ephemeral range, so outgoing connections do not take them. A JVM reserves a block of ports
+ * against other JVMs by binding the block's first port for UDP. The operating system releases that lock when the JVM exits.
+ */
+public final class LocalPorts {
+    /** A Redis Cluster node also listens at its port plus this offset. That port is reserved too. */
+    public static final int CLUSTER_BUS_OFFSET = 10_000;
+
+    private static final int FIRST_PORT = 12_000;
+    private static final int BLOCK_SIZE = 50;
+    private static final int BLOCK_COUNT = CLUSTER_BUS_OFFSET / BLOCK_SIZE;
+
+    /** A JVM that has allocated all ports of this many blocks starts again with its oldest port. */
+    private static final int MAX_BLOCKS_PER_JVM = 16;
+
+    private static final List<DatagramSocket> blockLocks = new ArrayList<>();
+    private static int nextIndex;
+
+    private LocalPorts() {}
+
+    /**
+     * Returns a port that nothing listens on, and that no other JVM gets from this class while this JVM runs.
+     *
+     * @return the port; this JVM returns it again only after its 799 other ports
+     * @throws IOException if no port is free
+     */
+    public static synchronized int reserve() throws IOException {
+        for (int attempt = 0; attempt < MAX_BLOCKS_PER_JVM * BLOCK_SIZE; attempt++) {
+            if (nextIndex / BLOCK_SIZE == blockLocks.size()) {
+                blockLocks.add(lockBlock());
+            }
+            int port = blockLocks.get(nextIndex / BLOCK_SIZE).getLocalPort() + nextIndex % BLOCK_SIZE;
+            nextIndex = (nextIndex + 1) % (MAX_BLOCKS_PER_JVM * BLOCK_SIZE);
+            if (isFree(port) && isFree(port + CLUSTER_BUS_OFFSET)) {
+                return port;
+            }
+        }
+        throw noFreePort();
+    }
+
+    private static DatagramSocket lockBlock() throws IOException {
+        int start = ThreadLocalRandom.current().nextInt(BLOCK_COUNT);
+        for (int i = 0; i < BLOCK_COUNT; i++) {
+            try {
+                int firstPort = FIRST_PORT + (start + i) % BLOCK_COUNT * BLOCK_SIZE;
+                return new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), firstPort));
+            } catch (BindException expected) {
+                // Another JVM has this block.
+            }
+        }
+        throw noFreePort();
+    }
+
+    /** The probe does not listen, so it cannot block the port if a child process briefly inherits it. */
+    private static boolean isFree(int port) throws IOException {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
+        } catch (BindException inUse) {
+            return false;
+        }
+    }
+
+    private static IOException noFreePort() {
+        return new IOException("no free port from " + FIRST_PORT + " to " + (FIRST_PORT + CLUSTER_BUS_OFFSET - 1)
+                + " at " + LocalRedis.HOST + ": stop some local servers");
+    }
+}

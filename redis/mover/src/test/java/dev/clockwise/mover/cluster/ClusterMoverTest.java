@@ -1,0 +1,53 @@
+package dev.clockwise.mover.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.mover.copy.Throttle;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The mover's deadline, against a real cluster and on a virtual clock. */
+@Tag("long")
+class ClusterMoverTest implements ClusterMover.Listener {
+
+    private final VirtualClock clock = new VirtualClock();
+    private final List<String> notes = new ArrayList<>();
+
+    @Test
+    void failsAfterNinetySecondsWithoutProgressAndNamesTheDeadNode() throws Exception {
+        try (LocalCluster servers = LocalCluster.start(3, 0)) {
+            LocalRedis target = servers.primaries().get(2);
+            String targetName = LocalRedis.HOST + ":" + target.port();
+            WeightChange change = new WeightChange(Map.of(), List.of(), Map.of(targetName, BigDecimal.TEN));
+
+            ClusterMover.Result result = Cluster.visit(servers.name(), UnaryOperator.identity(), clock, cluster -> {
+                SlotGoal goal = SlotGoal.of(change, cluster.readSettled(change.servers()));
+                target.close();
+                return ClusterMover.towards(goal, cluster, Throttle.DEFAULT, 0, this)
+                        .run();
+            });
+
+            assertThat(result.end()).isEqualTo(ClusterMover.End.FAILED);
+            assertThat(result.slots()).isZero();
+            assertThat(result.took()).isBetween(Duration.ofSeconds(90), Duration.ofSeconds(91));
+            assertThat(result.problem()).contains(targetName);
+            assertThat(notes).isNotEmpty().allMatch(note -> note.startsWith("waiting: ") && note.contains(targetName));
+        }
+    }
+
+    @Override
+    public void moved(int slots, long keys) {}
+
+    @Override
+    public void note(String line) {
+        notes.add(line);
+    }
+}
