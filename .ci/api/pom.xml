@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- For .ci/check-api, which puts baseline.jar beside a copy of this file. It is no part of the build. -->
+  <!-- Used by .ci/check-api, which sets the properties. It is not part of the build. -->
   <groupId>dev.clockwise</groupId>
   <artifactId>api-check</artifactId>
   <version>1</version>
@@ -17,7 +17,25 @@
         <configuration>
           <oldVersions>
             <file implementation="japicmp.maven.ConfigurationFile">
-              <path>${project.basedir}/baseline.jar</path>
+              <path>${baseline}/clockwise-core.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${baseline}/clockwise-dialects.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${baseline}/clockwise-topology.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${baseline}/clockwise-imports.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${baseline}/clockwise-spymemcached.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${baseline}/clockwise-wire.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${baseline}/clockwise-router.jar</path>
             </file>
           </oldVersions>
           <newVersions>
@@ -69,6 +87,7 @@
               <include>dev.clockwise.router.fleet.Fleet</include>
               <include>dev.clockwise.router.fleet.FleetEvents</include>
               <include>dev.clockwise.router.fleet.FleetOptions</include>
+              <include>dev.clockwise.router.fleet.ReplicationOptions*</include>
               <include>dev.clockwise.wire.Limits</include>
               <include>dev.clockwise.router.node.NodeMeters</include>
               <include>dev.clockwise.router.node.ConnectionStatus</include>
@@ -80,8 +99,7 @@
             </includes>
             <excludes>
               <!-- Programs read a fleet through Router.fleet(). Starting one takes internal types. -->
-              <exclude>dev.clockwise.router.fleet.Fleet#start(dev.clockwise.topology.TopologySource,dev.clockwise.router.node.Environment,dev.clockwise.router.node.NodeProtocol,dev.clockwise.router.fleet.FleetOptions)</exclude>
-              <exclude>dev.clockwise.router.fleet.Fleet#start(dev.clockwise.topology.TopologySource,dev.clockwise.router.node.Environment,dev.clockwise.router.node.NodeProtocol,dev.clockwise.router.fleet.FleetOptions,dev.clockwise.router.fleet.Readmission)</exclude>
+              <exclude>dev.clockwise.router.fleet.Fleet#start(dev.clockwise.topology.TopologySource,dev.clockwise.router.node.Environment,dev.clockwise.router.fleet.FleetOptions,dev.clockwise.router.fleet.Readmission,java.util.function.BiConsumer)</exclude>
             </excludes>
             <skipPomModules>false</skipPomModules>
             <includeExclusively>true</includeExclusively>
