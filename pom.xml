@@ -751,7 +751,7 @@
       </properties>
     </profile>
 
-    <!-- Only the tests that have no server and no timeout. They tolerate any load, so ./verify runs them in the background. -->
+    <!-- Only the tests that compute and do not depend on a timeout. They tolerate any load, so ./verify runs them in the background. -->
     <profile>
       <id>cpu-bound</id>
       <properties>

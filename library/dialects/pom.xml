@@ -14,7 +14,7 @@
   <description>How other systems place keys, why two of them disagree, and how to leave them.</description>
 
   <properties>
-    <!-- No test here has a server or a timeout. -->
+    <!-- No test here depends on a timeout. -->
     <cpuBound.tags>any() | none()</cpuBound.tags>
   </properties>
 

@@ -48,6 +48,7 @@ class AuditReplicasTest {
     }
 
     @Test
+    @Tag("long")
     void differencesAreFoundAndRepairedAndStrayKeysRemoved() {
         at(0, "HSET same a 1 b 2");
         at(1, "HSET same b 2 a 1");

@@ -77,6 +77,7 @@ class CompareCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"four-caches.yaml", "weighted.yaml", "three-zones.yaml"})
+    @Tag("long")
     void figuresAreThoseOfTheLibrary(String example) {
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path(example)));
         JsonNode json = json("-t", ExampleFiles.path(example), "--add", "new=2", "--remove", firstActive(topology));
@@ -258,6 +259,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void keysAreCounted() {
         String keys = ExampleFiles.keys(folder);
         JsonNode json = json("-t", ExampleFiles.path("home-grown-ring.yaml"), "--add", "n4", "--keys", keys);
@@ -368,6 +370,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void adviceKeepsToTheRatioAskedFor() {
         String nodes = "a,b,c,d,e,f,g,h,i,j";
         JsonNode loose = json("--nodes", nodes, "--within", "1.5").get("advice");

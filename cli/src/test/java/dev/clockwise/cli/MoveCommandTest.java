@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,7 @@ class MoveCommandTest {
     /** The fence shows that the mover was killed after its switch, before it had deleted the originals. */
     @ParameterizedTest
     @ValueSource(strings = {"--reverse", "--remove b"})
+    @Tag("long")
     void aRerunFinishesTheCleanupAndStops(String change) throws Exception {
         run(0, "move --yes --add b --address b=redis://127.0.0.1:" + second.port());
         String key = ask(second, "KEYS k*").lines().toList().get(2);

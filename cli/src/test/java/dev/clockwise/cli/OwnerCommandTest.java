@@ -80,6 +80,7 @@ class OwnerCommandTest {
     }
 
     @Test
+    @Tag("long")
     void streamsInBoundedMemory() {
         // 64 MB of keys; the terminal's output is dropped as it comes.
         long total = 64L << 20;

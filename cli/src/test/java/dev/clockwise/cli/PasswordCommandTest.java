@@ -67,6 +67,7 @@ class PasswordCommandTest {
     @Test
     @Timeout(60)
     @EnabledOnOs(OS.LINUX)
+    @Tag("long")
     void whatIsTypedIsAskedForAndHidden() throws Exception {
         assumeThat(Path.of("/usr/bin/script")).isExecutable();
         Process process = atTerminal("");

@@ -315,6 +315,11 @@ class ReadmeTest {
     }
 
     @Test
+    void theReadmeStartsWithExactlyTwoCommands() throws IOException {
+        assertThat(blocks(README, "sh").get(0).lines()).containsExactly("./clockwise up", "./verify");
+    }
+
+    @Test
     void theFourPlansGiveTheirTable() throws IOException {
         List<String> commands = blocks(README, "sh").get(1).lines().toList();
         assertThat(commands).hasSize(4);

@@ -150,6 +150,7 @@ class RebalanceCommandTest {
     }
 
     @Test
+    @Tag("long")
     void noWeightHelpsAgainstOneKey() {
         send(Stream.concat(keys(1).stream(), Collections.nCopies(KEYS, "star").stream())
                 .toList());

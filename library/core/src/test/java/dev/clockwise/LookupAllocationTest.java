@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,6 +113,7 @@ class LookupAllocationTest {
     /** As a router asks: ever new keys, the first use of each slot included, also after a change. */
     @ParameterizedTest
     @CsvSource({"0, 2", "0, 3", "2, 3", "7, 5", "7, 12"})
+    @Tag("long")
     void ofTheListsOfReplicas(int zones, int replicas) {
         List<Node> nodes = IntStream.range(0, 20)
                 .mapToObj(i -> Node.of("n" + i).withWeight(1 + i % 3))

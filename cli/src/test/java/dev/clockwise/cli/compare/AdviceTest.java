@@ -181,6 +181,7 @@ class AdviceTest {
     }
 
     @Test
+    @Tag("long")
     void numberedShardsOfOneWeightJump() {
         Advice advice = adviceForIds("shard-1", "shard-2", "shard-3");
         assertThat(advice.choice().type()).isEqualTo("jump");

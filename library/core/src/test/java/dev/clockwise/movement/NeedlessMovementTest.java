@@ -21,6 +21,7 @@ import dev.clockwise.testkit.Property;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Needless is what moves between nodes of which nothing else is asked than before, whoever moves it. */
@@ -87,6 +88,7 @@ class NeedlessMovementTest {
     }
 
     @Test
+    @Tag("long")
     void plannersMoveNothingNeedlesslyWhereANodeJoinsLeavesOrChanges() {
         Property.check("planners move nothing needlessly", 40, random -> {
             for (PlacementRule rule : PLANNED) {

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SlotPlannerTest {
@@ -106,6 +107,7 @@ class SlotPlannerTest {
     }
 
     @Test
+    @Tag("long")
     void aThousandRandomOperations() {
         Property.check("random operations on planned tables", 20, random -> {
             int slots = random.nextInt(8) == 0 ? 2_048 : 1 + random.nextInt(200);

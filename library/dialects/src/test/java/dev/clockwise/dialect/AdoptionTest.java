@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,6 +47,7 @@ class AdoptionTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("long")
     void leavingMovesNothingAndAJoinMovesOnlyToTheJoiner(Recorded recorded) {
         Topology topology = recorded.topology();
         Topology adopted = Adoption.of(topology);

@@ -17,6 +17,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -81,6 +82,7 @@ class McrouterTest {
 
     @ParameterizedTest
     @MethodSource("facts")
+    @Tag("long")
     void numbersAreAsStated(Fact fact) {
         ToLongFunction<byte[]> number = rule(fact);
         String found = switch (fact.asked) {

@@ -20,6 +20,7 @@ import net.rubyeye.xmemcached.impl.LibmemcachedMemcachedSessionLocator;
 import net.rubyeye.xmemcached.impl.MemcachedTCPSession;
 import net.rubyeye.xmemcached.impl.PHPMemcacheSessionLocator;
 import net.rubyeye.xmemcached.utils.InetSocketAddressWrapper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The locators of xmemcached, over stubs of its sessions. */
@@ -152,6 +153,7 @@ class XmemcachedTest {
     }
 
     @Test
+    @Tag("long")
     void election() {
         Property.check("xmemcached-election", TOPOLOGIES, random -> {
             Case made = new Case(random);

@@ -125,6 +125,7 @@ class MalformedDocumentsTest {
     }
 
     @Test
+    @Tag("long")
     void longAndDeepInputsEndInAMessage() {
         int length = 1 << 20;
         assertThat(refused("[".repeat(length))).endsWith("must nest at most 3 deep (this one is deeper): flatten it");

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aPausedNodeGetsOnlyTheHintedKeysAndNoDeletedKeyReturns() throws Exception {
         // A third failed check would use up most of the time for which a write waits.
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT, 2);
@@ -121,6 +123,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void lostHintsLeadToAFullRefillAndAFlushedNodeIsFailedOver() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
             fleet.fill(KEYS, "old");
@@ -208,6 +211,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void theLossOfMoreNodesThanReplicasWaitsForARecoveryThatNamesIt() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
                 TestClient client = fleet.router.talk()) {
@@ -241,6 +245,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aFleetThatRestartsFromItsDisksIsRecoveredWhole(@TempDir Path disks) throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
             fleet.fill(KEYS, "v");

@@ -32,10 +32,12 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One hot counter is read and written through two routers with near caches, under faults, a move and a failover. */
+@Tag("long")
 class NearCacheHistoryTest {
 
     private static final int READS = 100_000;

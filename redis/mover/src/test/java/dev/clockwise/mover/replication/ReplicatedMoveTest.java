@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ class ReplicatedMoveTest {
 
     @Test
     @SuppressWarnings("try") // the counting only runs meanwhile
+    @Tag("long")
     void replicationBeginsChangesAndEndsUnderTraffic() throws Exception {
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT);
                 Counting counting = new Counting(fleet)) {

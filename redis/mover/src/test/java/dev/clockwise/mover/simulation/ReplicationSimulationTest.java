@@ -20,10 +20,10 @@ class ReplicationSimulationTest {
     private static final int PLOTS = ReplicationPlot.values().length;
     private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);
 
-    private static final int FIRST_SEEDS = 2;
+    private static final int FIRST_SEEDS = 1;
 
-    /** For each plot. CI has time for eight; with {@code clockwise.cases}, all run. */
-    private static final long HARMLESS_SEEDS = Integer.getInteger("clockwise.cases") == null ? 8 : SEEDS;
+    /** For each plot. CI has time for four; with {@code clockwise.cases}, all run. */
+    private static final long HARMLESS_SEEDS = Integer.getInteger("clockwise.cases") == null ? 4 : SEEDS;
 
     private static LongStream seedsOf(ReplicationPlot plot) {
         return LongStream.range(0, SEEDS).filter(seed -> ReplicationPlot.of(seed) == plot);

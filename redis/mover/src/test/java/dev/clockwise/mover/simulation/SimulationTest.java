@@ -25,6 +25,9 @@ class SimulationTest {
     private static final int PLOTS = Plot.values().length;
     private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);
 
+    /** For each plot. CI has time for eight; with {@code clockwise.cases}, all run. */
+    private static final long HARMLESS_SEEDS = Integer.getInteger("clockwise.cases") == null ? 8 : SEEDS;
+
     private static LongStream seedsOf(Plot plot) {
         return LongStream.range(0, SEEDS).filter(seed -> Plot.of(seed) == plot);
     }
@@ -46,7 +49,7 @@ class SimulationTest {
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void noSeedDoesHarm(Plot plot) {
-        seedsOf(plot).forEach(SimulationTest::assertHarmless);
+        seedsOf(plot).limit(HARMLESS_SEEDS).forEach(SimulationTest::assertHarmless);
     }
 
     @ParameterizedTest

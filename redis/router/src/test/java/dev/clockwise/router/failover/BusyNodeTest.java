@@ -80,6 +80,7 @@ class BusyNodeTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"SCRIPT", "FUNCTION"})
+    @Tag("long")
     void theScriptCameDirectly(String kind) throws Exception {
         start(Duration.ofSeconds(5));
         run(kind, closedLater(new TestClient(firstPort)));

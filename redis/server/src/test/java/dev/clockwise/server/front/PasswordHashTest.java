@@ -68,6 +68,7 @@ class PasswordHashTest {
 
     /** HMAC pads with zeros what is shorter than a block. */
     @Test
+    @Tag("long")
     void zerosBehindAPasswordMakeItAnother() {
         PasswordHash hash = PasswordHash.of("right".toCharArray(), 100_000);
         assertThat(hash.matches("right".toCharArray())).isTrue();
