@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -232,7 +231,6 @@ class CopierTest extends TwoServers {
 
     /** Subscribers hear only the owner. If the copy expired first and the original after the switch, they would hear nothing. */
     @Test
-    @Tag("long")
     void anOverdueKeyExpiresAtItsSourceBeforeTheSwitch() throws IOException {
         run(atSource, "DEBUG SET-ACTIVE-EXPIRE 0; SET session v PX 1500; SET other v EX 1000");
         copier.copy().join();

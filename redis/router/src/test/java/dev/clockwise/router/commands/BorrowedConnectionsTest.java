@@ -7,7 +7,6 @@ import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,7 +38,6 @@ class BorrowedConnectionsTest extends OnTwoServers {
     }
 
     @Test
-    @Tag("long")
     void idleConnectionsAreClosedAndThoseInUseAreNot() throws Exception {
         TestClient watching = client();
         assertThat(watching.ask("WATCH k")).isEqualTo(OK);

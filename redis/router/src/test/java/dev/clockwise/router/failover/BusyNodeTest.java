@@ -80,7 +80,6 @@ class BusyNodeTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"SCRIPT", "FUNCTION"})
-    @Tag("long")
     void theScriptCameDirectly(String kind) throws Exception {
         start(Duration.ofSeconds(5));
         run(kind, closedLater(new TestClient(firstPort)));
