@@ -39,7 +39,7 @@
   </modules>
 
   <properties>
-    <lint.excluded>target/generated-</lint.excluded>
+    <lint.excluded>generated-sources/|generated-test-sources/</lint.excluded>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -749,6 +749,14 @@
       <properties>
         <lint.newer>,-this-escape</lint.newer>
       </properties>
+    </profile>
+
+    <!-- Compiles into directories of its own, so that ./verify can lint while tests run: mvn -Plint test-compile -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+      </build>
     </profile>
 
     <!-- Only the tests that compute and do not depend on a timeout. They tolerate any load, so ./verify runs them in the background. -->

@@ -33,13 +33,7 @@ class HotCommandTest {
     private final List<Process> started = new ArrayList<>();
 
     private Process start(String line) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + folder,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Clockwise.class.getName()));
+        List<String> command = ClockwiseJvm.command("-Djava.io.tmpdir=" + folder);
         command.addAll(List.of(line.split(" ", -1)));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("CLOCKWISE_ADMIN_TOKEN", TOKEN);

@@ -54,13 +54,8 @@ class MoveUnderTrafficTest {
                 line.replaceFirst("^(\\./clockwise )?", "exec \"\\$@\" "),
                 "sh",
                 Peer.named("env").require().toString(),
-                "--default-signal=INT", // a build in the background ignores it, and children inherit that
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + folder,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Clockwise.class.getName());
+                "--default-signal=INT"); // a build in the background ignores it, and children inherit that
+        builder.command().addAll(ClockwiseJvm.command("-Djava.io.tmpdir=" + folder));
         builder.environment().putAll(Map.of("PATH", folder.toString(), "CLOCKWISE_TTY", "0"));
         builder.environment().remove("CLOCKWISE_REDIS");
         Process process =

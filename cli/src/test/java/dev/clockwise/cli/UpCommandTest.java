@@ -79,17 +79,8 @@ class UpCommandTest {
     }
 
     private Up up(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED", // as the archive has it
-                "-cp",
-                System.getProperty("java.class.path", ""),
-                "dev.clockwise.cli.Clockwise",
-                "up",
-                "--port",
-                "0",
-                "--threads",
-                "2"));
+        List<String> command = ClockwiseJvm.command();
+        command.addAll(List.of("up", "--port", "0", "--threads", "2"));
         command.addAll(List.of(arguments));
         Path log = folder.resolve("log");
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(log.toFile());

@@ -42,16 +42,9 @@ class UpDocumentTest {
     private Process start(String document) throws IOException {
         Path file = folder.resolve("server.yaml");
         Files.writeString(file, document);
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "--enable-native-access=ALL-UNNAMED", // as the archive has it
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "dev.clockwise.cli.Clockwise",
-                        "up",
-                        "-c",
-                        file.toString())
+        List<String> command = ClockwiseJvm.command("-Xmx128m");
+        command.addAll(List.of("up", "-c", file.toString()));
+        Process process = new ProcessBuilder(command)
                 .redirectError(folder.resolve("errors.txt").toFile())
                 .start();
         started = process;

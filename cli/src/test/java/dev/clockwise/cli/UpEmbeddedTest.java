@@ -49,14 +49,9 @@ class UpEmbeddedTest {
         List<String> command = new ArrayList<>(List.of(
                 Peer.named("setsid").require().toString(),
                 Peer.named("env").require().toString(),
-                "--default-signal=INT", // a build in the background ignores it, and children inherit that
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Clockwise.class.getName(),
-                "up"));
+                "--default-signal=INT")); // a build in the background ignores it, and children inherit that
+        command.addAll(ClockwiseJvm.command("-Djava.io.tmpdir=" + temporary));
+        command.add("up");
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("PATH", folder.toString());

@@ -200,19 +200,9 @@ class UpLogTest {
     }
 
     private Up up() throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Clockwise.class.getName(),
-                        "up",
-                        "--port=0",
-                        "--admin-port=off",
-                        "--threads=1",
-                        "-t",
-                        topology())
-                .redirectError(log().toFile());
+        List<String> command = ClockwiseJvm.command();
+        command.addAll(List.of("up", "--port=0", "--admin-port=off", "--threads=1", "-t", topology()));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(log().toFile());
         builder.environment().put("CLOCKWISE_STATE", folder.resolve("copies").toString());
         Process process = start(builder);
         String line = process.inputReader(UTF_8)

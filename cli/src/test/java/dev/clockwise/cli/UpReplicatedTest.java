@@ -31,13 +31,7 @@ class UpReplicatedTest {
     private final List<Process> started = new ArrayList<>();
 
     private Process start(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + folder,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Clockwise.class.getName()));
+        List<String> command = ClockwiseJvm.command("-Djava.io.tmpdir=" + folder);
         command.addAll(List.of(arguments));
         if (arguments[0].equals("up")) {
             command.addAll(List.of("--port=0", "--admin-port=off", "--threads=1"));

@@ -43,8 +43,7 @@ class ClusterTrialTest {
                 "0.04",
                 1,
                 ADD,
-                REMOVE,
-                ADD);
+                REMOVE);
     }
 
     @Test

@@ -2,7 +2,6 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.Clockwise;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.Peer;
@@ -47,8 +46,7 @@ class KubernetesExampleTest {
                     .get(0)
                     .replace("/etc/clockwise/server.yaml", document.toString())
                     .split(", ", -1);
-            site.start("router", Program.with(Program.java(Clockwise.class), arguments))
-                    .awaitLine("admin on");
+            site.start("router", Program.with(Site.clockwise(), arguments)).awaitLine("admin on");
 
             assertThat(site.start(
                                     "client",

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.Clockwise;
+import dev.clockwise.cli.ClockwiseJvm;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.placement.SlotsRule;
@@ -146,7 +146,7 @@ final class Site implements AutoCloseable {
     /** The benchmark names the launcher, so that it measures what users run. */
     static List<String> clockwise() {
         String launcher = System.getProperty("clockwise.launcher");
-        return launcher == null ? Program.java(Clockwise.class) : List.of(launcher);
+        return launcher == null ? ClockwiseJvm.command("-XX:-UsePerfData", "-Xms64m", "-Xmx512m") : List.of(launcher);
     }
 
     /** The last lines of all programs. */

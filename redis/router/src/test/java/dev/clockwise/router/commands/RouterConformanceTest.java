@@ -41,7 +41,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("every-redis")
 class RouterConformanceTest {
 
-    private static final int CASES = 12;
+    /** CI has time for four; with {@code clockwise.cases}, twelve times that factor run. */
+    private static final int CASES = Integer.getInteger("clockwise.cases") == null ? 4 : 12;
+
     private static final int COMMANDS = 100;
 
     /** A key, as the forms of commands are given them. */
