@@ -14,7 +14,7 @@
   <description>Topologies, placements, movement and balance: no I/O, no threads.</description>
 
   <properties>
-    <!-- No test here depends on a timeout. -->
+    <!-- All tests of this module count as CPU-bound: none depends on a short timeout. -->
     <cpuBound.tags>any() | none()</cpuBound.tags>
     <!-- Its long tests compute much, so they get the optimizing compiler. -->
     <argLine>-XX:+UseParallelGC</argLine>

@@ -14,7 +14,7 @@
   <description>How other systems place keys, why two of them disagree, and how to leave them.</description>
 
   <properties>
-    <!-- No test here depends on a timeout. -->
+    <!-- All tests of this module count as CPU-bound: none depends on a short timeout. -->
     <cpuBound.tags>any() | none()</cpuBound.tags>
   </properties>
 

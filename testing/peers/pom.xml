@@ -15,8 +15,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The peers are configured with timeouts of a minute. -->
-    <cpuBound.tags>any() | none()</cpuBound.tags>
 
     <!-- The programs that are libraries and that only these tests need. -->
     <kafka.version>3.9.1</kafka.version>

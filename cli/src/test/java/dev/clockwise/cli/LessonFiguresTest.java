@@ -17,13 +17,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Walks through all scenes by keyboard alone. It runs the commands that they show, and compares every figure. */
-@Tag("long")
 class LessonFiguresTest extends InBrowser {
 
     /** Only the end of each scene is compared, so scenes play so many times as fast. */

@@ -40,7 +40,6 @@ class LessonPageTest extends InBrowser {
 
     @ParameterizedTest
     @CsvSource("1024, 768, dark")
-    @Tag("long")
     void everySceneHasItsAddressAndCanBeRead(int width, int height, String scheme) throws IOException {
         browser.resize(width, height);
         browser.prefer(scheme, false);
@@ -82,7 +81,6 @@ class LessonPageTest extends InBrowser {
     }
 
     @Test
-    @Tag("long")
     void theWholeLessonWithItsAnswersTakesAtMost60Kilobytes() {
         open("arrival", 1);
         for (String scene : SCENES.subList(1, SCENES.size())) {
@@ -95,7 +93,6 @@ class LessonPageTest extends InBrowser {
     }
 
     @Test
-    @Tag("long")
     void withLessMotionNothingTravelsAndTheEndIsTheSame() {
         for (String scene : SCENES) {
             browser.prefer("light", false);
@@ -155,7 +152,6 @@ class LessonPageTest extends InBrowser {
 
     @ParameterizedTest
     @CsvSource("390, 664")
-    @Tag("long")
     void theRingIsInSightInALowWindow(int width, int height) {
         browser.resize(width, height);
         for (String scene : SCENES) {

@@ -25,8 +25,8 @@ class ClusterTrialTest {
     private static final String BY_KEY = "moving slot by slot";
     private static final String ATOMIC = "the servers move ranges";
 
-    /** The mover is killed after at most this many slots of a run have moved. */
-    private static final int MAX_SLOTS_BEFORE_KILL = 20;
+    /** Before a kill, the test waits for a random number of slots to move, up to this one. */
+    private static final int MAX_SLOTS_TO_AWAIT = 20;
 
     /** The mover is paused once this many slots have moved during one failover, so that the move outlasts all three. */
     private static final int MAX_SLOTS_PER_FAILOVER = 800;
@@ -43,7 +43,8 @@ class ClusterTrialTest {
                 "0.04",
                 1,
                 ADD,
-                REMOVE);
+                REMOVE,
+                ADD);
     }
 
     @Test
@@ -131,6 +132,11 @@ class ClusterTrialTest {
         return ClusterNodes.ask(node, "ROLE").startsWith("master");
     }
 
+    /** Returns the node's reports of atomic migrations. A server answers the command that it lacks with a constant error. */
+    private static List<String> atomicMigrationsOf(LocalRedis node) {
+        return ClusterNodes.askAll(node, List.of("CLUSTER GETSLOTMIGRATIONS", "CLUSTER MIGRATION STATUS ALL"));
+    }
+
     private static int slotsOf(LocalRedis node) {
         return ClusterNodes.view(node).self().slotCount();
     }
@@ -165,15 +171,19 @@ class ClusterTrialTest {
                 double goal = ClusterView.SLOTS * share / (3 + share);
                 for (int kill = 0; kill < kills; kill++) {
                     int slotsBefore = slotsOf(joiner);
+                    List<String> migrationsBefore = atomicMigrationsOf(joiner);
                     // At this rate the keys that remain would take many times longer than the wait below.
                     Program move = site.startMove(
                             cluster.name(), change, node, "--throttle", replicas == 0 ? "1keys/s" : "20keys/s");
+                    // Kills alternate between the middle of a transfer and the mover's first step, such as a join.
                     if (kill % 2 == 0) {
-                        int slots = 1 + random.nextInt(MAX_SLOTS_BEFORE_KILL);
+                        int slots = 1 + random.nextInt(MAX_SLOTS_TO_AWAIT);
                         move.awaitLine(driver);
                         ClusterNodes.until(
-                                "slots move",
-                                () -> Math.abs(slotsOf(joiner) - slotsBefore) >= slots || !move.isAlive());
+                                "slots move, or an atomic migration starts",
+                                () -> Math.abs(slotsOf(joiner) - slotsBefore) >= slots
+                                        || !atomicMigrationsOf(joiner).equals(migrationsBefore)
+                                        || !move.isAlive());
                         assertThat(move.isAlive()).as("%s is running", move).isTrue();
                     } else {
                         move.awaitLine(".* (joins|leaves) |closing|" + driver);

@@ -37,7 +37,7 @@ class LoadThreadsTest {
     @AfterEach
     void stop() throws InterruptedException {
         pool.shutdownNow();
-        assertThat(pool.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(pool.awaitTermination(10, TimeUnit.MINUTES)).isTrue();
     }
 
     /** One thread's work, given its number. */
@@ -54,7 +54,7 @@ class LoadThreadsTest {
                 return true;
             });
         }
-        for (Future<Boolean> each : pool.invokeAll(tasks, 2, TimeUnit.MINUTES)) {
+        for (Future<Boolean> each : pool.invokeAll(tasks)) {
             assertThat(each.get()).isTrue();
         }
     }

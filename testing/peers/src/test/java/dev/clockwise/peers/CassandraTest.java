@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The partitioners and the simple strategy of Cassandra, as its Java driver has them to choose nodes. */
+@Tag("cpu-bound")
 class CassandraTest {
 
     private static final InternalDriverContext CONTEXT =

@@ -8,9 +8,11 @@ import dev.clockwise.testkit.Property;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ring of folsom, over stubs of its clients. */
+@Tag("cpu-bound")
 class FolsomTest {
 
     private static final int TOPOLOGIES = 80;

@@ -6,9 +6,11 @@ import dev.clockwise.testkit.Property;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Guava's consistent hash. */
+@Tag("cpu-bound")
 class GuavaTest {
 
     private static final int TOPOLOGIES = 80;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.util.Hashing;
 import redis.clients.jedis.util.ShardInfo;
@@ -13,6 +14,7 @@ import redis.clients.jedis.util.Sharded;
 
 /** What places keys in ShardedJedis of Jedis 3: the class that it extends, with shards that open no connections. */
 @SuppressWarnings("deprecation") // as all of it is since Jedis 4
+@Tag("cpu-bound")
 class JedisTest {
 
     private static final int TOPOLOGIES = 80;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The locators of xmemcached, over stubs of its sessions. */
+@Tag("cpu-bound")
 class XmemcachedTest {
 
     private static final int TOPOLOGIES = 60;

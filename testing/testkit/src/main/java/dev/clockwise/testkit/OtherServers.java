@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Server programs beside the {@linkplain RedisServer#version usual one}. An environment variable holds the path of each.
- * Without it, the calling test is skipped. {@code ./verify --all} installs them and sets the variables.
+ * Without it, the calling test is skipped. {@code .ci/install} installs them, and {@code ./verify} sets the variables.
  */
 public final class OtherServers {
 

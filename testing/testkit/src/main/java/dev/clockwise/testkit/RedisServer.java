@@ -34,7 +34,7 @@ public final class RedisServer implements AutoCloseable {
 
     /** The same with another program than the {@linkplain #version usual one}. */
     public static RedisServer start(RedisBinary binary, String... options) throws IOException, InterruptedException {
-        return start(binary, FreePorts.take(), options);
+        return new RedisServer(LocalRedis.start(binary, supportedOptions(binary, options)));
     }
 
     /**
@@ -47,17 +47,18 @@ public final class RedisServer implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static RedisServer start(int port, String... options) throws IOException, InterruptedException {
-        return start(version(), port == 0 ? FreePorts.take() : port, options);
+        return port == 0
+                ? start(options)
+                : new RedisServer(LocalRedis.start(version(), port, supportedOptions(version(), options)));
     }
 
-    private static RedisServer start(RedisBinary binary, int port, String... options)
-            throws IOException, InterruptedException {
+    private static String[] supportedOptions(RedisBinary binary, String... options) {
         List<String> known = new ArrayList<>(List.of(options));
         int debug = known.indexOf("--enable-debug-command");
         if (debug >= 0 && !binary.isAtLeast(7, 0)) {
             known.subList(debug, debug + 2).clear();
         }
-        return new RedisServer(LocalRedis.start(binary, port, known.toArray(String[]::new)));
+        return known.toArray(String[]::new);
     }
 
     /**

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("every-redis")
 class RouterConformanceTest {
 
-    /** CI has time for four; with {@code clockwise.cases}, twelve times that factor run. */
+    /** CI has time for four sequences. {@code -Dclockwise.cases=N} runs 12 times N. */
     private static final int CASES = Integer.getInteger("clockwise.cases") == null ? 4 : 12;
 
     private static final int COMMANDS = 100;

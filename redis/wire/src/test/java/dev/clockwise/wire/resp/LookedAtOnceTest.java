@@ -107,7 +107,6 @@ class LookedAtOnceTest {
     }
 
     @Test
-    @Tag("long")
     void anArrayOfAMillion() {
         byte[] reply = bytes("*1000000\\r\\n\\{1000000*:1\\r\\n}");
         assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * reply.length);
