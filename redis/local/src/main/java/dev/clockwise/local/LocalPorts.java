@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class LocalPorts {
     /** A Redis Cluster node also listens at its port plus this offset. That port is reserved too. */
-    public static final int CLUSTER_BUS_OFFSET = 10_000;
+    static final int CLUSTER_BUS_OFFSET = 10_000;
 
     private static final int FIRST_PORT = 12_000;
     private static final int BLOCK_SIZE = 50;
