@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.Presence;
 import dev.clockwise.mover.move.MoveOptions;
@@ -175,11 +176,65 @@ class MoveReplicasTest {
         }
     }
 
-    private static void failOver(ReplicatedSite site, String id) {
-        site.kill(id);
+    @Test
+    @Tag("long")
+    void aMoveThatACrashHasEndedRunsAgainWithoutForce() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 3, 1)) {
+            site.startRouter();
+            site.run(0, "move --replicas 2 --yes");
+            String address = site.start("d");
+            // The mover cannot remove its copies, and the failover and the return then publish several versions.
+            kill(
+                    site,
+                    "--add d",
+                    Step.HOLD,
+                    topology -> topology.plus(Node.of("d").withAddress(address)));
+            for (int crash = 0; crash < 2; crash++) {
+                failOver(site, "b");
+                site.restart("b");
+                await().until(() ->
+                        site.revision().replication().orElseThrow().notInSync().isEmpty());
+            }
+
+            assertThat(findings(site.run(0, "move --yes --json --add d --address d=" + address)))
+                    .contains("warning not-empty");
+            site.assertCopies(2);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void severalDeadNodesAreRemovedAndReplacedInOneMove() throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 6, 1)) {
+            site.startRouter();
+            site.run(0, "move --replicas 2 --yes --zone a=x,d=x,b=y,e=y,c=z,f=z");
+            failOver(site, "a", "d");
+            site.run(0, "move --yes --replace a=" + site.start("a") + " --replace d=" + site.start("d"));
+            site.assertCopies(2);
+            failOver(site, "b", "e");
+            site.run(0, "move --yes --remove b,e");
+            site.assertCopies(2);
+
+            failOver(site, "a", "c");
+            assertThat(site.run(1, "check").text())
+                    .contains("of the keys have no in-sync copy", "back; if its data is lost");
+            assertThat(findings(site.run(2, "move --yes --json --weight d=2"))).contains("refused not-in-sync");
+            assertThat(site.run(2, "move --yes --remove a,c").text())
+                    .contains("risk (not-in-sync)", "this move loses them");
+            long surviving = ReplicatedSite.keys()
+                    .filter(key -> !List.of("a", "c").containsAll(site.holders(key)))
+                    .count();
+            site.run(0, "move --yes --force --remove a,c");
+            assertThat(site.revision().replication().orElseThrow().outages()).isEmpty();
+            assertThat(site.at("d", "KEYS k*")).startsWith("*" + surviving + "\r\n");
+        }
+    }
+
+    private static void failOver(ReplicatedSite site, String... ids) {
+        List.of(ids).forEach(site::kill);
         await().atMost(Duration.ofSeconds(60))
                 .until(() ->
-                        !site.revision().replication().orElseThrow().notInSync().isEmpty());
+                        site.revision().replication().orElseThrow().notInSync().size() == ids.length);
     }
 
     @Test

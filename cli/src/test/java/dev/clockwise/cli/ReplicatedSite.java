@@ -7,6 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.server.Server;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
@@ -63,6 +64,14 @@ final class ReplicatedSite implements AutoCloseable {
         RedisServer server = RedisServer.start();
         servers.put(id, server);
         return "redis://127.0.0.1:" + server.port();
+    }
+
+    /** Starts an empty server at a node's address. */
+    void restart(String id) throws Exception {
+        servers.put(
+                id,
+                RedisServer.start(NodeAddress.of(revision().topology().node(id).orElseThrow())
+                        .port()));
     }
 
     void kill(String id) {

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.audit;
 
+import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.mover.audit.Audit.Count;
 import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.topology.document.Member;
@@ -7,6 +8,7 @@ import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** What {@code audit} found, before any removal or repair. */
 record AuditReport(String name, Revision revision, int budget, List<Count> servers, Divergence copies) {
@@ -21,6 +23,10 @@ record AuditReport(String name, Revision revision, int budget, List<Count> serve
 
     List<Member> notInSync() {
         return revision.replication().map(Replication::notInSync).orElse(List.of());
+    }
+
+    Optional<SyncState.Unavailable> unavailable() {
+        return SyncState.unavailable(revision);
     }
 
     /** Such a server is not asked. */
@@ -46,7 +52,10 @@ record AuditReport(String name, Revision revision, int budget, List<Count> serve
     }
 
     boolean isComplete() {
-        return servers.stream().allMatch(Count::complete) && notInSync().isEmpty() && copies.unconfirmed() == 0;
+        return servers.stream().allMatch(Count::complete)
+                && notInSync().isEmpty()
+                && unavailable().isEmpty()
+                && copies.unconfirmed() == 0;
     }
 
     List<String> problems() {

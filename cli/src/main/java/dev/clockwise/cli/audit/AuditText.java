@@ -66,6 +66,7 @@ final class AuditText {
         report.notInSync()
                 .forEach(member -> terminal.line(
                         Styled.warning("Not compared: " + member.id() + " is " + SyncState.of(member) + ".")));
+        report.unavailable().ifPresent(keys -> terminal.line(Styled.warning("Not compared: " + keys.problem() + ".")));
     }
 
     static String missingAtPrimary(Divergence copies) {

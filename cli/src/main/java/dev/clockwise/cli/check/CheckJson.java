@@ -42,6 +42,14 @@ final class CheckJson {
         keys(report.keys());
         load(report.load());
         json.array("hints", report.hints(), json::text);
+        json.array(
+                "zoneLoss",
+                report.zones(),
+                loss -> json.object(() -> json.text("zone", loss.zone())
+                        .number("nodes", loss.nodes())
+                        .number("unavailableShare", loss.unavailable())
+                        .number("unwritableShare", loss.unwritable())
+                        .text("method", "counted")));
     }
 
     private void balance(String name, Balance balance) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param balance its shares
  * @param findings what was found
  * @param hints what is worth knowing, and does not count
+ * @param zones what the loss of each zone would cost
  * @param accepted the findings that the operator accepts
  * @param keys the accesses; null without {@code --keys}
  * @param load the measured load; null without {@code --load}
@@ -27,6 +28,7 @@ record CheckReport(
         Balance balance,
         List<Finding> findings,
         List<String> hints,
+        List<ZoneLoss> zones,
         Set<FindingName> accepted,
         @Nullable KeyReport keys,
         @Nullable LoadReport load) {
@@ -41,6 +43,7 @@ record CheckReport(
                 input.balance(),
                 findings,
                 ReplicationCheck.hints(named.revision(), input.options()),
+                ZoneLoss.of(input.placement()),
                 accepted,
                 input.keys(),
                 input.load());
@@ -54,6 +57,7 @@ record CheckReport(
                 input.topology(),
                 input.balance(),
                 findings,
+                List.of(),
                 List.of(),
                 accepted,
                 input.keys(),

@@ -7,7 +7,9 @@ import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.fleet.KeyShares;
 import dev.clockwise.topology.text.Wording;
+import java.util.Comparator;
 import java.util.List;
 
 /** A check for people: the findings, then the statistics of the keys, then the weights proposed. */
@@ -33,6 +35,9 @@ final class CheckText {
                 ": " + topology.rule().type() + " over "
                         + Wording.plural(topology.nodes().size(), "node") + copies + ", epoch " + topology.epoch());
         findings();
+        if (!report.zones().isEmpty()) {
+            zones();
+        }
         KeyReport keys = report.keys();
         if (keys != null) {
             keys(keys);
@@ -58,6 +63,25 @@ final class CheckText {
         String count = report.count() == 0 ? "No findings" : Wording.plural(report.count(), "finding");
         terminal.line(Styled.bold(count + (accepted == 0 ? "." : ", " + Wording.count(accepted) + " accepted.")));
         report.hints().forEach(hint -> terminal.line(Styled.dim("Hint: " + hint + ".")));
+    }
+
+    private void zones() {
+        terminal.line();
+        Table table = new Table("IF THIS ZONE IS LOST", ">NODES", ">KEYS UNAVAILABLE", ">KEYS NOT WRITABLE");
+        report.zones().stream()
+                .sorted(Comparator.comparingDouble(ZoneLoss::unwritable).reversed())
+                .limit(LISTED)
+                .forEach(loss -> table.row(
+                        Wording.cut(loss.zone(), 40),
+                        Wording.count(loss.nodes()),
+                        Wording.percent(loss.unavailable()),
+                        Wording.percent(loss.unwritable())));
+        table.print(terminal);
+        int more = report.zones().size() - LISTED;
+        if (more > 0) {
+            terminal.line("… and " + Wording.plural(more, "more zone") + " (--json lists all)");
+        }
+        terminal.line("counted on " + Wording.count(KeyShares.SAMPLE) + " keys, with the default write quorum");
     }
 
     private void field(String name, String text, boolean dim) {

@@ -6,6 +6,7 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The replication section of a document. Unlike a {@link Check}, it needs more than the topology. Stateless. */
 final class ReplicationCheck {
@@ -17,8 +18,9 @@ final class ReplicationCheck {
     static List<Finding> findings(Revision revision, String options) {
         List<Finding> findings = new ArrayList<>();
         revision.replication()
-                .filter(section -> !section.notInSync().isEmpty())
-                .ifPresent(section -> findings.add(notInSync(section, options)));
+                .filter(section ->
+                        !section.notInSync().isEmpty() || !section.outages().isEmpty())
+                .ifPresent(section -> findings.add(notInSync(revision, section, options)));
         if (!revision.replicationFits()) {
             findings.add(new Finding(
                     FindingName.REPLICATION_MISFIT,
@@ -30,19 +32,23 @@ final class ReplicationCheck {
         return findings;
     }
 
-    private static Finding notInSync(Replication section, String options) {
+    private static Finding notInSync(Revision revision, Replication section, String options) {
         List<String> nodes = section.notInSync().stream()
                 .map(member -> Wording.quoted(member.id()) + " (" + SyncState.of(member) + ")")
                 .toList();
+        Optional<SyncState.Unavailable> unavailable = SyncState.unavailable(revision);
+        String found = nodes.isEmpty()
+                ? "all nodes are in sync"
+                : Wording.plural(nodes.size(), "node is", "nodes are") + " not in sync: " + Wording.list(nodes, LISTED);
         return new Finding(
                 FindingName.NOT_IN_SYNC,
-                Wording.plural(nodes.size(), "node is", "nodes are") + " not in sync: " + Wording.list(nodes, LISTED),
+                found + unavailable.map(keys -> "; " + keys.problem()).orElse(""),
                 nodes.size(),
-                "none; above " + section.tolerated() + ", some keys have no in-sync copy",
-                section.isRecovering()
-                        ? "run clockwise recover " + options + ", unless it runs"
-                        : "start its server, and routers refill it; if it is gone for good, use clockwise move "
-                                + options + " with --replace or --remove");
+                "none; a key needs one of its " + (section.tolerated() + 1) + " nodes in sync",
+                unavailable
+                        .map(keys -> keys.remedy(" " + options))
+                        .orElse("start its server, and routers refill it; if it is gone for good, use clockwise move "
+                                + options + " with --replace or --remove"));
     }
 
     /** What is worth knowing, but is no finding. */

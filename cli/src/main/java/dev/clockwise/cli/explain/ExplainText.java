@@ -86,7 +86,7 @@ final class ExplainText {
         row(
                 "primary",
                 primary == null
-                        ? Styled.warning("none, because no copy is in sync: run clockwise recover")
+                        ? Styled.warning("none, because no copy of this key is in sync: see clockwise topology show")
                         : primary.id() + ", " + SyncState.of(primary));
         for (Member member : holders.members()) {
             if (!member.equals(primary)) {

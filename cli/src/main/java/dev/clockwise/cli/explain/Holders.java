@@ -1,5 +1,6 @@
 package dev.clockwise.cli.explain;
 
+import dev.clockwise.Node;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.topology.document.Member;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The nodes that store a key of a replicated topology.
  *
  * @param members in the order of the key's preference list
+ * @param unavailable whether an outage has left the key without an in-sync copy, whatever the states of its nodes are now
  */
-record Holders(List<Member> members) {
+record Holders(List<Member> members, boolean unavailable) {
 
     /** Null if the topology is not replicated. {@code list} gives so many nodes of the key's preference list. */
     static @Nullable Holders of(Revision revision, IntFunction<PreferenceList> list) {
@@ -24,14 +26,17 @@ record Holders(List<Member> members) {
             return null;
         }
         Replication section = revision.replication().orElseThrow();
-        return new Holders(list.apply(section.replicas()).stream()
-                .flatMap(node -> section.member(node.id()).stream())
-                .toList());
+        List<String> ids = list.apply(section.replicas()).stream().map(Node::id).toList();
+        return new Holders(
+                ids.stream().flatMap(id -> section.member(id).stream()).toList(),
+                section.outageOf(ids).isPresent());
     }
 
     /** The first that is in sync. */
     Optional<Member> primary() {
-        return members.stream().filter(Member::isInSync).findFirst();
+        return members.stream()
+                .filter(member -> member.isInSync() && !unavailable)
+                .findFirst();
     }
 
     void write(Json json) {

@@ -1,5 +1,7 @@
 package dev.clockwise.cli.options;
 
+import dev.clockwise.Placement;
+import dev.clockwise.router.fleet.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -7,6 +9,9 @@ import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The replication section of a topology, in the words and the JSON that all verbs share. Stateless. */
 public final class SyncState {
@@ -30,6 +35,48 @@ public final class SyncState {
                                         - section.notInSync().size()) + " of "
                                 + Wording.plural(section.members().size(), "node") + ", as last published.")
                 .orElse("Each key is stored on 1 node, without replication.");
+    }
+
+    /**
+     * The keys that have no in-sync copy.
+     *
+     * @param share their share of all keys, counted on generated keys
+     * @param awaited the nodes that still have a last copy of some of them
+     */
+    public record Unavailable(double share, List<String> awaited) {
+        /** Describes the keys. */
+        public String problem() {
+            return "about " + Wording.percent(share) + " of the keys have no in-sync copy";
+        }
+
+        /** Says what to do. {@code options} follow the verb {@code recover}. */
+        public String remedy(String options) {
+            return (awaited.isEmpty()
+                            ? "run"
+                            : "bring node " + Wording.list(awaited, 5) + " back; if its data is lost, run")
+                    + " clockwise recover" + options + ", unless it runs";
+        }
+    }
+
+    /** Returns the keys that have no in-sync copy by a document; empty if every key has one. */
+    public static Optional<Unavailable> unavailable(Revision revision) {
+        return revision.replication()
+                .filter(section -> revision.replicationFits() && section.mayLackCopies(revision.topology()))
+                .map(section -> {
+                    Set<String> absent =
+                            section.notInSync().stream().map(Member::id).collect(Collectors.toSet());
+                    return new Unavailable(
+                            KeyShares.count(
+                                    Placement.of(revision.topology()),
+                                    section.replicas(),
+                                    ids -> absent.containsAll(ids)
+                                            || section.outageOf(ids).isPresent()),
+                            section.members().stream()
+                                    .filter(member -> section.outages().stream()
+                                            .anyMatch(outage -> outage.hasCompleteCopy(member)))
+                                    .map(member -> Wording.quoted(member.id()))
+                                    .toList());
+                });
     }
 
     /** Such as {@code out-of-sync since version 7, needs hinted handoff}. */
@@ -73,6 +120,11 @@ public final class SyncState {
                                 "replication",
                                 () -> json.number("replicas", section.replicas())
                                         .flag("fits", revision.replicationFits())
+                                        .number(
+                                                "unavailableShare",
+                                                unavailable(revision)
+                                                        .map(Unavailable::share)
+                                                        .orElse(0.0))
                                         .array("members", section.members(), member -> write(member, json))),
                         () -> json.nothing("replication"));
     }

@@ -43,10 +43,10 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 .forEach(member -> terminal.line("  ", Styled.warning(member.id() + " is " + SyncState.of(member))));
         if (!revision.replicationFits()) {
             terminal.line(Styled.warning("warning: " + SyncState.MISFIT + ": " + SyncState.MISFIT_REMEDY));
-        } else if (section.isRecovering()) {
-            terminal.line(
-                    Styled.warning("Some keys have no in-sync copy. If no recovery runs, run clockwise recover."));
         }
+        SyncState.unavailable(revision)
+                .ifPresent(
+                        keys -> terminal.line(Styled.warning("warning: " + keys.problem() + ": " + keys.remedy(""))));
     }
 
     static void printTopology(Topology topology, Terminal terminal) {

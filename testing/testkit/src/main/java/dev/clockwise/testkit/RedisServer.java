@@ -47,9 +47,15 @@ public final class RedisServer implements AutoCloseable {
      * @throws InterruptedException when the calling thread is interrupted; nothing is left running
      */
     public static RedisServer start(int port, String... options) throws IOException, InterruptedException {
+        return start(version(), port, options);
+    }
+
+    /** The same with another program than the {@linkplain #version usual one}. */
+    public static RedisServer start(RedisBinary binary, int port, String... options)
+            throws IOException, InterruptedException {
         return port == 0
-                ? start(options)
-                : new RedisServer(LocalRedis.start(version(), port, supportedOptions(version(), options)));
+                ? start(binary, options)
+                : new RedisServer(LocalRedis.start(binary, port, supportedOptions(binary, options)));
     }
 
     private static String[] supportedOptions(RedisBinary binary, String... options) {

@@ -2,7 +2,10 @@ package dev.clockwise.topology.document;
 
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Value.Mapping;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -12,28 +15,51 @@ final class ReplicationFormat {
     static final String FIELD = "replication";
 
     private static final String MEMBER = "a member of replication";
+    private static final String OUTAGE_ENTRY = "an entry of outages";
+    private static final List<String> MEMBER_FIELDS = List.of("id", "incarnation", "state", "since", "missing");
 
     private ReplicationFormat() {}
 
     static Replication read(Value value) {
         Mapping fields = value.mapping(FIELD);
-        fields.allow(FIELD, List.of("placement", "replicas", "members", "next"));
+        fields.allow(FIELD, List.of("placement", "replicas", "members", "next", "outages"));
         Value next = fields.find("next");
+        Value outages = fields.find("outages");
         return new Replication(
                 fields.require(FIELD, "placement").text("placement"),
                 (int) fields.require(FIELD, "replicas").integer("replicas", 1, Topology.MAX_REPLICAS),
                 members(fields.require(FIELD, "members"), "members"),
-                next == null ? List.of() : members(next, "next"));
+                next == null ? List.of() : members(next, "next"),
+                outages == null ? List.of() : outages(outages));
+    }
+
+    /** The list is flat: each entry is a member with the version of its outage. */
+    private static List<Outage> outages(Value list) {
+        Map<Long, List<Member>> byVersion = new TreeMap<>();
+        for (Value item : list.sequence("outages").items()) {
+            Mapping fields = item.mapping(OUTAGE_ENTRY);
+            fields.allow(
+                    OUTAGE_ENTRY,
+                    Stream.concat(Stream.of("outage"), MEMBER_FIELDS.stream()).toList());
+            long version = fields.require(OUTAGE_ENTRY, "outage").integer("outage", 1, Long.MAX_VALUE);
+            byVersion.computeIfAbsent(version, unused -> new ArrayList<>()).add(member(fields));
+        }
+        return byVersion.entrySet().stream()
+                .map(each -> new Outage(each.getKey(), each.getValue()))
+                .toList();
     }
 
     private static List<Member> members(Value list, String name) {
         return list.sequence(name).items().stream()
-                .map(item -> member(item.mapping(MEMBER)))
+                .map(item -> {
+                    Mapping fields = item.mapping(MEMBER);
+                    fields.allow(MEMBER, MEMBER_FIELDS);
+                    return member(fields);
+                })
                 .toList();
     }
 
     private static Member member(Mapping fields) {
-        fields.allow(MEMBER, List.of("id", "incarnation", "state", "since", "missing"));
         Value missing = fields.find("missing");
         String id = fields.require(MEMBER, "id").text("id");
         String incarnation = fields.require(MEMBER, "incarnation").text("incarnation");
@@ -63,25 +89,45 @@ final class ReplicationFormat {
         if (!section.next().isEmpty()) {
             fields.plain("next", write(section.next(), format));
         }
+        // Release 1.0 refuses this field. It must, because it would serve the keys that an outage makes unavailable.
+        if (!section.outages().isEmpty()) {
+            fields.plain(
+                    "outages",
+                    sequence(
+                            section.outages().stream()
+                                    .flatMap(outage -> write(outage, format))
+                                    .toList(),
+                            format));
+        }
         return format == DocumentFormat.YAML
                 ? "\n  " + String.join("\n  ", fields.lines())
                 : "{\n    " + String.join(",\n    ", fields.lines()) + "\n  }";
     }
 
+    private static Stream<String> write(Outage outage, DocumentFormat format) {
+        return outage.members().stream()
+                .map(member -> write(member, new MappingWriter(format).number("outage", outage.since())));
+    }
+
     private static String write(List<Member> members, DocumentFormat format) {
-        if (members.isEmpty()) {
+        return sequence(
+                members.stream()
+                        .map(member -> write(member, new MappingWriter(format)))
+                        .toList(),
+                format);
+    }
+
+    private static String sequence(List<String> lines, DocumentFormat format) {
+        if (lines.isEmpty()) {
             return "[]";
         }
-        List<String> lines =
-                members.stream().map(member -> write(member, format)).toList();
         return format == DocumentFormat.YAML
                 ? "\n    - " + String.join("\n    - ", lines)
                 : "[\n      " + String.join(",\n      ", lines) + "\n    ]";
     }
 
-    private static String write(Member member, DocumentFormat format) {
-        MappingWriter fields = new MappingWriter(format)
-                .text("id", member.id())
+    private static String write(Member member, MappingWriter fields) {
+        fields.text("id", member.id())
                 .quotedText("incarnation", member.incarnation())
                 .text("state", member.state().word())
                 .number("since", member.since());

@@ -8,6 +8,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.topology.document.Member;
@@ -185,8 +186,11 @@ public final class Audit implements AutoCloseable {
 
     /** The servers of a key's preference list, or only those that are in sync. */
     private List<Server> holders(byte[] key, boolean inSync) {
+        boolean unavailable = membership != null
+                && membership.mayLackCopies()
+                && new ReplicaSet().load(membership, key).primary() == null;
         return placement.owners(key, revision.storedReplicas()).stream()
-                .filter(node -> !inSync || !notInSync.contains(node.id()))
+                .filter(node -> !inSync || !(unavailable || notInSync.contains(node.id())))
                 .map(node -> Objects.requireNonNull(byNode.get(node.id())))
                 .distinct()
                 .toList();

@@ -99,7 +99,7 @@ public final class Repair {
 
     private void copy() {
         live().forEach(holder -> await(() -> Incarnation.verify(link(holder), membership, holder)));
-        Refill refill = new Refill(membership, this::link, Refill.Pace.FULL);
+        Refill refill = new Refill(membership, this::link, Refill.Pace.FULL, Refill.OnLoss.KEEP);
         int page = Refill.Pace.FULL.page();
         for (int from = 0; from < keys.size(); from += page) {
             List<byte[]> some = keys.subList(from, Math.min(keys.size(), from + page));

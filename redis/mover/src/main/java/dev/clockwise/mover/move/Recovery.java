@@ -3,11 +3,14 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.router.fleet.KeyShares;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.router.replication.Refill;
 import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Outage;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import java.nio.charset.StandardCharsets;
@@ -16,15 +19,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Refills all nodes that are not in sync, even if some keys then have no in-sync source. Routers never do that by themselves,
+ * Refills all nodes that are not in sync, and ends all outages, even if some keys then have no complete copy. Routers never do that by themselves,
  * because it accepts a loss. It may die at any moment: the document keeps which holder was in sync last.
  */
 final class Recovery {
 
-    private static final int SAMPLE = 100_000;
-    private static final int MOST_TRIES = 5;
+    private static final int MOST_TRIES = 8;
+
+    /** Routers that publish during a recovery get this long to finish promoting the nodes. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /** Routers hold the writes for so long before their primaries change. */
     private static final Duration HOLD = Duration.ofMillis(200);
@@ -61,21 +69,22 @@ final class Recovery {
                                 + " one, or give the node another address with clockwise topology apply");
             });
             servers.requireApart(Set.of());
-            incarnations = new Replicas(job, servers).claim();
+            incarnations = new Replicas(job, servers).claim(found);
         }
-        long version = found.version() + 1;
-        for (Member member : section.members()) {
-            Node node = found.topology().node(member.id()).orElseThrow();
-            Incarnation now = Objects.requireNonNull(incarnations.get(MovingKeys.server(node)));
-            if (!now.name().equals(member.incarnation())) {
-                section = section.withFailed(section.member(member.id()).orElseThrow(), version);
-                section = section.with(
-                        section.member(member.id()).orElseThrow().withIncarnation(now.name(), now.isEmpty(member)));
-            }
+        Function<Member, Incarnation> now = member -> Objects.requireNonNull(incarnations.get(
+                MovingKeys.server(found.topology().node(member.id()).orElseThrow())));
+        List<Member> restarted = section.members().stream()
+                .filter(member -> !now.apply(member).name().equals(member.incarnation()))
+                .toList();
+        section = section.withFailed(found.topology(), restarted, found.version() + 1);
+        for (Member member : restarted) {
+            section = section.withRestarted(
+                    member.id(), now.apply(member).name(), now.apply(member).previous());
         }
         Membership joining = Membership.of(
                 found.thenMembers(section.withNotInSync(member -> member.withState(Member.State.JOINING))));
-        boolean refilled = section.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
+        boolean refilled = section.outages().isEmpty()
+                && section.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
         return new Plan(found, joining, refilled, loss(joining));
     }
 
@@ -86,28 +95,38 @@ final class Recovery {
     }
 
     private static Loss loss(Membership joining) {
-        long latest = joining.section().notInSync().stream()
-                .mapToLong(Member::since)
-                .max()
-                .orElse(0);
+        Replication section = joining.section();
+        Map<String, Member> members = new TreeMap<>();
+        Stream.concat(
+                        section.outages().stream().flatMap(outage -> outage.unresolved().stream()),
+                        section.notInSync().stream())
+                .forEach(member -> members.putIfAbsent(member.id(), member));
+        long latest = members.values().stream().mapToLong(Member::since).max().orElse(0);
         ReplicaSet set = new ReplicaSet();
         double restarted = 0;
         double outdated = 0;
         double gone = 0;
-        int sample = joining.section().isRecovering() ? SAMPLE : 0;
-        for (int i = 0; i < sample; i++) {
-            Member best = set.load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
-                    .source()
-                    .member();
+        for (int i = 0; i < KeyShares.SAMPLE && joining.mayLackCopies(); i++) {
+            if (set.load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
+                            .completeCopy()
+                    != null) {
+                continue;
+            }
+            Member best = set.dataOf(Objects.requireNonNull(set.bestCopy()));
+            Outage outage = set.outage();
             if (best.missing() == Member.Missing.ALL) {
                 gone++;
-            } else if (!best.isInSync() && best.since() == latest) {
+            } else if (best.since() == (outage == null ? latest : outage.since())) {
                 restarted++;
-            } else if (!best.isInSync()) {
+            } else {
                 outdated++;
             }
         }
-        return new Loss(joining.section().notInSync(), restarted / SAMPLE, outdated / SAMPLE, gone / SAMPLE);
+        return new Loss(
+                List.copyOf(members.values()),
+                restarted / KeyShares.SAMPLE,
+                outdated / KeyShares.SAMPLE,
+                gone / KeyShares.SAMPLE);
     }
 
     void run(Loss accepted) {
@@ -126,6 +145,7 @@ final class Recovery {
                     throw e;
                 }
                 job.tally().note("the recovery begins again: " + e.getMessage());
+                job.waits().pause(RETRY_DELAY);
             }
         }
     }
@@ -136,7 +156,7 @@ final class Recovery {
         Revision begun = job.document().publish(joining.revision());
         job.tally().step(Step.COPY);
         try (Servers servers = new Servers(job, begun, all(begun))) {
-            new Replicas(job, servers).refill(joining);
+            new Replicas(job, servers).refill(joining, Refill.OnLoss.USE_BEST_COPY);
         }
         job.tally().step(Step.SWITCH);
         return job.document()
@@ -147,9 +167,7 @@ final class Recovery {
     private void promote(Revision hold) {
         job.waits().pause(HOLD);
         job.document()
-                .publish(hold.thenMembers(hold.replication()
-                        .orElseThrow()
-                        .withNotInSync(
-                                member -> Member.inSync(member.id(), member.incarnation(), hold.version() + 1))));
+                .publish(hold.thenMembers(
+                        hold.replication().orElseThrow().withPromoted(hold.topology(), hold.version() + 1, true)));
     }
 }

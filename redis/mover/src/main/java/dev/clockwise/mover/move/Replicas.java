@@ -10,7 +10,10 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.Refill;
+import dev.clockwise.router.replication.RouterList;
 import dev.clockwise.router.replication.StepException;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Wording;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +25,11 @@ import java.util.function.Supplier;
 /** The steps of the replication protocol at the servers of a mover. They throw {@link MoveException}. */
 final class Replicas {
 
+    /** A current router reports itself at each server once a second. */
+    private static final int ROUTER_POLLS = 30;
+
+    private static final Duration ROUTER_POLL_INTERVAL = Duration.ofMillis(100);
+
     private final Job job;
     private final Servers servers;
 
@@ -30,36 +38,55 @@ final class Replicas {
         this.servers = servers;
     }
 
-    /** The incarnation of each server, by its address. All must have one {@code DUMP} format. */
-    Map<String, Incarnation> claim() {
+    /** The incarnation of each server, by its address. */
+    Map<String, Incarnation> claim(Revision found) {
+        Map<String, String> published = new HashMap<>();
+        found.replication().stream()
+                .flatMap(section -> section.members().stream())
+                .forEach(member -> found.topology()
+                        .node(member.id())
+                        .ifPresent(node -> published.put(MovingKeys.server(node), member.incarnation())));
         List<AsyncNodeClient> lines = servers.all();
-        List<Incarnation> found = job.waits()
+        List<Incarnation> claimed = job.waits()
                 .each(
                         lines,
                         line -> inLoop(
                                 AsyncNodeClient.name(line.node()) + " failed: ",
                                 () -> Incarnation.claim(
-                                        line::send, job.environment().random())));
+                                        line::send,
+                                        published.getOrDefault(MovingKeys.server(line.node()), ""),
+                                        job.environment().random())));
         Map<String, Incarnation> byServer = new HashMap<>();
         for (int i = 0; i < lines.size(); i++) {
-            if (found.get(i).dumpFormat() != found.get(0).dumpFormat()) {
-                throw new MoveException(AsyncNodeClient.name(lines.get(i).node()) + " has DUMP format "
-                        + found.get(i).dumpFormat() + ", and "
-                        + AsyncNodeClient.name(lines.get(0).node()) + " has "
-                        + found.get(0).dumpFormat()
-                        + ": replicas need one format, so run the same version of Redis on all nodes");
-            }
-            byServer.put(MovingKeys.server(lines.get(i).node()), found.get(i));
+            byServer.put(MovingKeys.server(lines.get(i).node()), claimed.get(i));
         }
         return byServer;
     }
 
+    /** Refuses to go on beside a router of release 1.0, which cannot copy between servers of different DUMP formats. */
+    void requireCurrentRouters() {
+        List<String> outdated = List.of();
+        for (int tries = 0; tries < ROUTER_POLLS; tries++) {
+            AsyncNodeClient line = servers.sources().get(0);
+            outdated = job.waits()
+                    .await(inLoop("", () -> RouterList.at(line::send)))
+                    .outdated();
+            if (outdated.isEmpty()) {
+                return;
+            }
+            job.waits().pause(ROUTER_POLL_INTERVAL);
+        }
+        throw new MoveException("the servers have different DUMP formats, and router " + Wording.list(outdated, 3)
+                + " is of an older release, which cannot copy between them: upgrade it first");
+    }
+
     /** K12. It ends early if somebody publishes. */
-    void refill(Membership under) {
+    void refill(Membership under, Refill.OnLoss onLoss) {
         Refill refill = new Refill(
                 under,
                 holder -> servers.to(holder.node())::send,
-                new ThrottledPace(servers.nodes(), job.options().throttle()));
+                new ThrottledPace(servers.nodes(), job.options().throttle()),
+                onLoss);
         // The refill scans each server as a target, and then as a source.
         long toScan = 2
                 * job.waits().each(servers.all(), line -> line.ask("DBSIZE")).stream()
@@ -103,7 +130,8 @@ final class Replicas {
             throw switch (failed.kind()) {
                 case NEWER ->
                     MoveException.retryable("a server has seen a newer topology (" + failed.text()
-                            + "); if it comes from another fleet, send it DEL " + ReservedKeys.REPLICATION);
+                            + "); if it comes from another fleet, send it DEL " + ReservedKeys.REPLICATION + " "
+                            + ReservedKeys.REPLICATION + ":floors");
                 case REFUSED -> new MoveException(subject + failed.text());
                 default -> MoveException.retryable(subject + failed.text());
             };

@@ -5,14 +5,16 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Sides;
+import dev.clockwise.mover.preflight.Finding;
+import dev.clockwise.mover.preflight.ReplicaStates;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.router.replication.Refill;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -65,20 +67,28 @@ final class ReplicatedMove {
         Sides sides = Sides.of(moving).inSyncBy(found);
         job.tally().step(Step.BEGIN);
         Revision copying = found.thenCopying(moving.after().topology());
+        Map<String, Incarnation> incarnations;
         try (Servers servers = new Servers(job, found, sides)) {
             servers.requireApart(Set.of());
-            copying = copying.withReplication(Optional.of(section(copying, new Replicas(job, servers).claim())));
+            incarnations = new Replicas(job, servers).claim(found);
         }
+        boolean mixedFormats = incarnations.values().stream()
+                        .map(Incarnation::dumpFormat)
+                        .distinct()
+                        .count()
+                > 1;
+        copying = copying.withReplication(
+                Optional.of(section(copying, incarnations, job.options().forced())));
         Membership membership = Membership.of(copying);
         Revision begun = job.document().publish(copying);
         job.waits().pause(BACKOFF.multipliedBy((1L << job.tally().attempts()) / 4));
         try (Servers servers = new Servers(job, begun, sides)) {
-            new ReplicatedMove(job, begun, servers).run(membership);
+            new ReplicatedMove(job, begun, servers).run(membership, mixedFormats);
         }
     }
 
     /** The section for a move. A server that stays keeps its state. */
-    private static Replication section(Revision copying, Map<String, Incarnation> found) {
+    private static Replication section(Revision copying, Map<String, Incarnation> found, boolean forced) {
         Topology before = copying.topology();
         Topology after = copying.next().orElseThrow();
         Function<Node, Member> fresh = node -> Member.inSync(
@@ -89,8 +99,10 @@ final class ReplicatedMove {
                 .filter(section -> section.replicas() > 1)
                 .orElseGet(() ->
                         Replication.of(before, 1, active(before).map(fresh).toList()));
-        if (present.isRecovering()) {
-            throw new MoveException("some keys have no in-sync copy: run clockwise recover first");
+        for (Finding finding : ReplicaStates.check(before, present, after)) {
+            if (finding.level() == Finding.Level.REFUSED || (finding.level() == Finding.Level.RISK && !forced)) {
+                throw new MoveException(finding.text());
+            }
         }
         Map<String, Member> byServer = new HashMap<>();
         for (Node node : active(before).toList()) {
@@ -103,7 +115,7 @@ final class ReplicatedMove {
                                 + " over: start a router, or run clockwise recover");
             }
         }
-        Replication moving = present.movingTo(active(after)
+        return present.movingTo(active(after)
                 .map(node -> {
                     Member known = byServer.get(MovingKeys.server(node));
                     return known == null
@@ -111,34 +123,25 @@ final class ReplicatedMove {
                             : new Member(node.id(), known.incarnation(), known.state(), known.since(), known.missing());
                 })
                 .toList());
-        Replication switched = Replication.of(after, after.replicas(), moving.next());
-        if (switched.isRecovering()) {
-            throw new MoveException(
-                    "node "
-                            + Wording.list(
-                                    switched.notInSync().stream()
-                                            .map(member -> Wording.quoted(member.id()))
-                                            .toList(),
-                                    5)
-                            + " is not in sync, so some keys would have no in-sync copy after the move: wait for its return, or remove it in the same move");
-        }
-        return moving;
     }
 
     private static Stream<Node> active(Topology topology) {
         return topology.nodes().stream().filter(Node::isActive);
     }
 
-    private void run(Membership membership) {
+    private void run(Membership membership, boolean mixedFormats) {
         job.waits().meanwhile(this::lookAround);
         requireRouters();
+        if (mixedFormats) {
+            replicas.requireCurrentRouters();
+        }
         job.tally().step(Step.CLEAN);
         barrier.againstMovers(begun.version()); // M2
         if (first && !barrier.againstRouters(begun.version(), begun.version())) {
             throw MoveException.retryable("a router has not heard of the move");
         }
         job.tally().step(Step.COPY);
-        replicas.refill(membership);
+        replicas.refill(membership, Refill.OnLoss.USE_BEST_COPY);
         job.waits().meanwhile(this::lookAround);
         if (begun.nextStoredReplicas() == 1) {
             new Durability(job).ensure(servers.sources(), servers.targets());

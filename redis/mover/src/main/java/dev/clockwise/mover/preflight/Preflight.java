@@ -191,10 +191,23 @@ public record Preflight(
         Predicate<Revision> names = revision -> Stream.concat(Stream.of(revision.topology()), revision.next().stream())
                 .flatMap(topology -> topology.nodes().stream())
                 .anyMatch(each -> Nodes.place(each).equalsIgnoreCase(server));
-        return names.test(present)
-                || source.history(present.version() - RECENT, present.version()).stream()
-                        .map(HistoryEntry::revision)
-                        .anyMatch(names);
+        if (names.test(present)) {
+            return true;
+        }
+        List<HistoryEntry> history = source.history();
+        // Failovers and returns publish versions too, and must not make the last move look old.
+        long lastChange = history.stream()
+                .map(HistoryEntry::revision)
+                .filter(revision ->
+                        revision.next().isPresent() || !revision.topology().equals(present.topology()))
+                .mapToLong(Revision::version)
+                .max()
+                .orElse(present.version());
+        return history.stream()
+                .map(HistoryEntry::revision)
+                .filter(revision -> revision.version()
+                        >= (present.replication().isPresent() ? lastChange + 1 : present.version()) - RECENT)
+                .anyMatch(names);
     }
 
     /** Keys in the way are harmless only if a move has left them, and their owners have lost nothing since. */

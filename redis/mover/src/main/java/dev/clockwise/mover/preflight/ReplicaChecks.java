@@ -10,7 +10,6 @@ import dev.clockwise.inspect.Routers;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Judges a move whose keys have replicas before it or after it. It asks no server. For one use. */
 final class ReplicaChecks {
@@ -41,7 +39,7 @@ final class ReplicaChecks {
         checks.addresses(present.topology().nodes());
         checks.addresses(active);
         present.replication()
-                .ifPresent(section -> checks.states(present.topology(), section, active, after.replicas()));
+                .ifPresent(section -> checks.findings.addAll(ReplicaStates.check(present.topology(), section, after)));
         return checks.findings.stream().distinct().toList();
     }
 
@@ -54,6 +52,7 @@ final class ReplicaChecks {
                     all.stream().flatMap(server -> server.routers().stream()).toList();
             checks.largeKeys(all);
             checks.eviction(targets);
+            checks.functions(all);
             checks.storeRights(routers);
             if (moving.reversed().copiesAfter() == 1) {
                 checks.releases(routers);
@@ -106,43 +105,28 @@ final class ReplicaChecks {
         }
     }
 
-    private void states(Topology before, Replication section, List<Node> active, int replicas) {
-        Set<String> servers = active.stream().map(MovingKeys::server).collect(Collectors.toSet());
-        List<String> staying = section.notInSync().stream()
-                .flatMap(member -> before.node(member.id()).stream())
-                .filter(node -> servers.contains(MovingKeys.server(node)))
-                .map(Node::quotedId)
-                .toList();
-        String stays = "node " + Wording.list(staying, LISTED) + " is not in sync";
-        if (section.isRecovering()) {
-            add(REFUSED, "not-in-sync", "some keys have no in-sync copy: run clockwise recover first");
-        } else if (staying.size() >= Math.min(replicas, active.size())) {
-            add(
-                    REFUSED,
-                    "not-in-sync",
-                    stays + ", so some keys would have no in-sync copy after the move:"
-                            + " wait for its return, or remove or replace it in the same move");
-        } else if (!staying.isEmpty()) {
+    private void format(Survey first, Survey server) {
+        boolean known = first.dumpFormat() != 0 && server.dumpFormat() != 0;
+        if (known ? first.dumpFormat() != server.dumpFormat() : !first.reads(server) || !server.reads(first)) {
             add(
                     WARNING,
-                    "not-in-sync",
-                    stays + " and takes no part: it gets a full refill when it is back, after the move");
+                    "version",
+                    server + " is " + server.version() + ", and " + first + " is " + first.version()
+                            + ", so collections may be copied by elements, which is slower: use only features that both"
+                            + " have, until all nodes run one version");
         }
     }
 
-    private void format(Survey first, Survey server) {
-        String versions = server + " is " + server.version() + ", and " + first + " is " + first.version();
-        if (first.dumpFormat() == 0 || server.dumpFormat() == 0) {
-            if (!first.reads(server) || !server.reads(first)) {
-                add(RISK, "version", versions + ", so their DUMP formats may differ: run one version on all nodes");
-            }
-        } else if (first.dumpFormat() != server.dumpFormat()) {
-            add(
-                    REFUSED,
-                    "version",
-                    versions + ", with the DUMP formats " + server.dumpFormat() + " and " + first.dumpFormat()
-                            + ", and replicas need one format: run one version on all nodes");
-        }
+    private void functions(List<Survey> all) {
+        all.stream()
+                .filter(server -> server.number("number_of_libraries") > 0)
+                .findFirst()
+                .ifPresent(server -> add(
+                        WARNING,
+                        "functions",
+                        server
+                                + " has functions, and only the keys that FCALL declares are replicated: declare each key"
+                                + " that a function writes, or use EVAL"));
     }
 
     private void largeKeys(List<Survey> all) {
@@ -172,7 +156,7 @@ final class ReplicaChecks {
                     WARNING,
                     "eviction",
                     "node " + Wording.list(evicting, LISTED)
-                            + " may evict copies, which are then missing after a failover: set maxmemory-policy noeviction, unless it is a cache");
+                            + " may evict copies, which are then missing after a failover: set maxmemory-policy noeviction, or for a cache set replication.lostKeys: miss at the routers");
         }
     }
 

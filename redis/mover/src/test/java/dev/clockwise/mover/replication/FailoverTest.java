@@ -224,19 +224,15 @@ class FailoverTest {
                     .hasMessageContaining("a recovery needs every node");
             fleet.start("a");
             fleet.start("b");
+            await(() -> fleet.member("a").isInSync()
+                    && fleet.member("b").since() > fleet.member("c").since()
+                    && fleet.member("b").isInSync());
             assertThat(client.ask("GET " + gone)).startsWith("-NODEDOWN").contains("clockwise recover");
-            assertThat(fleet.member("b").isInSync()).isTrue();
 
             Loss loss = fleet.withMover(Mover::surveyLoss);
             assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
             assertThat(fleet.withMover(mover -> mover.recover(loss)).problem()).isNull();
-            await(() -> fleet.router
-                            .revision()
-                            .replication()
-                            .orElseThrow()
-                            .notInSync()
-                            .isEmpty()
-                    && fleet.member("b").since() > fleet.member("c").since());
+            fleet.awaitCalm();
             for (int i = 0; i < KEYS; i++) {
                 boolean lost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
                 assertThat(client.ask("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));

@@ -10,10 +10,13 @@ import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -167,6 +170,36 @@ class ReplicatedCommandsTest {
             assertThat(client.ask("APPEND growing x")).startsWith("-KEYTOOLARGE key growing has 120000 bytes");
             assertThat(client.ask("SET growing small")).isEqualTo("+OK\r\n");
             assertThat(client.ask("APPEND growing x")).isEqualTo(":6\r\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "RPUSH | LMOVE {big}1 {big}2 LEFT LEFT",
+                "RPUSH | BLMOVE {big}1 {big}2 LEFT LEFT 1",
+                "RPUSH | RPOPLPUSH {big}1 {big}1",
+                "RPUSH | BRPOPLPUSH {big}1 {big}2 1",
+                "RPUSH | SORT {big}1 ALPHA LIMIT 0 1",
+                "SADD | SINTERSTORE {big}1 {big}1 {big}2",
+                "SADD | SDIFFSTORE {big}2 {big}2 {big}1",
+                "APPEND | GETSET {big}1 small"
+            })
+    void aKeyAboveTheLimitMayBeReadShrunkOrReplaced(String grow, String shrink) throws IOException {
+        Random random = new Random(1);
+        Supplier<String> add = () -> grow + " {big}1 " + new BigInteger(150_000, random).toString(32);
+        try (TestClient client = fleet.router.talk()) {
+            client.ask("DEL {big}1 {big}2");
+            for (int i = 0; i < 4; i++) {
+                assertThat(client.ask(add.get())).startsWith(":");
+            }
+            assertThat(client.ask(add.get())).startsWith("-KEYTOOLARGE");
+            if (grow.equals("RPUSH")) {
+                assertThat(client.ask("LMOVE {big}2 {big}1 LEFT LEFT")).startsWith("-KEYTOOLARGE");
+            }
+
+            assertThat(client.ask(shrink)).doesNotStartWith("-");
         }
     }
 

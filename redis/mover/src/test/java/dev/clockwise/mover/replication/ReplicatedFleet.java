@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Outcome;
@@ -67,9 +68,26 @@ final class ReplicatedFleet implements AutoCloseable {
         return of(folder, nodes, replicas, ReplicationOptions.DEFAULT);
     }
 
+    /** A fleet whose nodes lie in three zones in turn: a and d in the first, b and e in the second, and so on. */
+    static ReplicatedFleet inZones(Path folder, int nodes, int replicas) throws Exception {
+        ReplicatedFleet fleet = new ReplicatedFleet(folder, nodes, ReplicationOptions.DEFAULT);
+        fleet.move(topology -> {
+            Topology zoned = topology.withReplicas(replicas);
+            for (int i = 0; i < nodes; i++) {
+                zoned = zoned.with(topology.nodes().get(i).withZone("zone" + i % 3));
+            }
+            return zoned;
+        });
+        return fleet;
+    }
+
     /** Starts a server, at its old port if it had one. Returns its node. */
     Node start(String id, String... options) throws Exception {
-        RedisServer server = RedisServer.start(ports.getOrDefault(id, 0), options);
+        return start(id, RedisServer.version(), options);
+    }
+
+    Node start(String id, RedisBinary binary, String... options) throws Exception {
+        RedisServer server = RedisServer.start(binary, ports.getOrDefault(id, 0), options);
         servers.put(id, server);
         ports.put(id, server.port());
         return Node.of(id).withAddress("redis://127.0.0.1:" + server.port());
@@ -130,6 +148,18 @@ final class ReplicatedFleet implements AutoCloseable {
         await(() -> member(id).state() == state);
     }
 
+    /** Waits until all nodes are in sync, and every key has an in-sync copy. */
+    void awaitCalm() {
+        await(() -> requireNonNull(router.router().fleet().table().membership()).isCalm());
+    }
+
+    /** Sends a command to each running server itself. */
+    void atAll(String line) throws IOException {
+        for (String id : servers.keySet()) {
+            assertThat(at(id, line)).doesNotStartWith("-");
+        }
+    }
+
     static void await(Callable<Boolean> condition) {
         Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition);
     }
@@ -179,6 +209,12 @@ final class ReplicatedFleet implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Sends words that may contain spaces, and returns the reply. */
+    static String ask(TestClient client, String... words) throws IOException {
+        client.send(words);
+        return new String(client.read(), ISO_8859_1);
     }
 
     static String bulk(String text) {

@@ -27,7 +27,7 @@ import java.util.function.Function;
 
 /** All who take part in one run. */
 final class Cast {
-    static final List<String> HOSTS = List.of("a", "b", "c", "d", "e");
+    static final List<String> HOSTS = List.of("a", "b", "c", "d", "e", "f");
 
     /** A router, and its entry point for clients in each of its loops. */
     record RunningRouter(Program program, Fleet fleet, List<RedisCommands> doors) {}

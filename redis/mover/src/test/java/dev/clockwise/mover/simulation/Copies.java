@@ -2,7 +2,9 @@ package dev.clockwise.mover.simulation;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Outage;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
@@ -65,8 +67,28 @@ final class Copies {
                         .isPresent());
     }
 
-    boolean areAllGood() {
-        return section().isEmpty() || nodes().stream().allMatch(this::isGood);
+    /** Whether all nodes are good, and every key has an in-sync copy. */
+    boolean isSettled() {
+        return section().isEmpty() || (bad() == 0 && section().get().outages().isEmpty());
+    }
+
+    private Optional<Outage> outageOf(String key) {
+        return section()
+                .flatMap(section ->
+                        section.outageOf(holders(key).stream().map(Node::id).toList()));
+    }
+
+    /** Whether a last holder of an unavailable key still has its data. */
+    private boolean hasSurvived(String key, Outage outage) {
+        return holders(key).stream()
+                .anyMatch(node -> member(node)
+                        .filter(member -> outage.hasCompleteCopy(member)
+                                && cast.server(node).hasKept(member.incarnation()))
+                        .isPresent());
+    }
+
+    private boolean isCache() {
+        return cast.replication.lostKeys() == LostKeys.MISS;
     }
 
     /** Whether one more node may fail while each key keeps a good copy. */
@@ -74,15 +96,18 @@ final class Copies {
         return section().filter(section -> bad() < section.tolerated()).isPresent();
     }
 
-    /** Whether a server has lost its incarnation, and routers may not fail it over. */
+    /** Whether routers have done all that they may, and some keys are left whose last copies have restarted. */
     boolean needOperator() {
-        return section()
-                .filter(section -> {
-                    long lost = bad() - section.notInSync().size();
-                    long good = nodes().size() - bad();
-                    return lost > 0 && (bad() > section.tolerated() || good < lost);
-                })
-                .isPresent();
+        return !isCache()
+                && section()
+                        .filter(section -> bad() == 0
+                                ? !section.outages().isEmpty()
+                                        && cast.traffic.keys.stream()
+                                                .noneMatch(key -> outageOf(key)
+                                                        .filter(outage -> hasSurvived(key, outage))
+                                                        .isPresent())
+                                : section.notInSync().isEmpty() && bad() == nodes().size())
+                        .isPresent();
     }
 
     private long bad() {
@@ -92,18 +117,37 @@ final class Copies {
     /** Each good copy must have all acknowledged writes now. The promise ends for a key whose last good copy is lost. */
     void look() {
         long now = cast.world.nanoTime();
-        nodes().stream().filter(this::isGood).forEach(node -> cast.server(node).lostData = false);
         for (String key : cast.traffic.keys) {
             KeyHistory history = cast.traffic.history(key);
             List<Node> holders = holders(key);
-            List<ModelServer> good =
-                    holders.stream().filter(this::isGood).map(cast::server).toList();
-            good.forEach(server -> history.glimpse("at " + server, server.keys.valueOf(key), now, now));
-            if (good.isEmpty() && !history.isCut() && holders.stream().anyMatch(node -> cast.server(node).lostData)) {
-                cast.world.report("#", key, "has lost its last copy");
+            Optional<Outage> outage = outageOf(key);
+            List<ModelServer> good = holders.stream()
+                    .filter(node -> outage.isEmpty() && isGood(node))
+                    .map(cast::server)
+                    .toList();
+            // A forced move that discards the last holders gives their keys up.
+            if (history.unavailableInEpoch != 0
+                    && history.unavailableInEpoch != document().topology().epoch()) {
                 history.cut(now);
             }
+            history.unavailableInEpoch =
+                    outage.isPresent() ? document().topology().epoch() : 0;
+            good.forEach(server -> history.glimpse("at " + server, server.keys.valueOf(key), now, now));
+            if (!good.isEmpty()) {
+                history.hasDamagedCopy = false;
+            } else if (isCache()) {
+                outage.ifPresent(cause -> history.mayBeDeleted(cause.since(), now));
+            } else {
+                history.hasDamagedCopy |= holders.stream().anyMatch(node -> cast.server(node).lostData);
+                if (history.hasDamagedCopy
+                        && !history.isCut()
+                        && outage.filter(cause -> hasSurvived(key, cause)).isEmpty()) {
+                    cast.world.report("#", key, "has lost its last copy");
+                    history.cut(now);
+                }
+            }
         }
+        nodes().stream().filter(this::isGood).forEach(node -> cast.server(node).lostData = false);
     }
 
     /** The keys that a holder still has, although they were set with an expiry. */

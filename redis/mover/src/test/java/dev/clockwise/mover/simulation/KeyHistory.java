@@ -75,6 +75,22 @@ final class KeyHistory {
     private final List<Glimpse> glimpses = new ArrayList<>();
     private long cutAt = UNKNOWN;
 
+    /** Whether a holder has lost data since the key last had a good copy. */
+    boolean hasDamagedCopy;
+
+    /** The epoch in which the key has no in-sync copy; 0 while it has one. */
+    long unavailableInEpoch;
+
+    private long lastOutage;
+
+    /** A cache may delete the key once for each outage. */
+    void mayBeDeleted(long outage, long time) {
+        if (outage != lastOutage) {
+            lastOutage = outage;
+            add(new Call(Kind.DELETE, "", time, UNKNOWN));
+        }
+    }
+
     void add(Call call) {
         calls.add(call);
     }

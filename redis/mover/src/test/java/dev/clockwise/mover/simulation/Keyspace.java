@@ -48,6 +48,10 @@ final class Keyspace {
         String key = command.words().size() > 1 ? command.word(1) : "";
         return switch (command.name()) {
             case "GET" -> has(key) ? Resp.text(valueOf(key)) : null;
+            case "MGET" ->
+                Resp.array(command.from(1).stream()
+                        .map(each -> has(each) ? Resp.text(valueOf(each)) : "$-1\r\n")
+                        .toList());
             case "GETRANGE" -> Resp.text(valueOf(key));
             case "LRANGE" ->
                 Resp.texts(elements(key)
@@ -88,6 +92,10 @@ final class Keyspace {
             keys.remove(key);
             changed.accept(key);
         }
+    }
+
+    long seconds() {
+        return world.nanoTime() / World.SECONDS;
     }
 
     private Stored find(String key) {

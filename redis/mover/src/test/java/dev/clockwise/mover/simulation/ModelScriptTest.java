@@ -1,14 +1,12 @@
 package dev.clockwise.mover.simulation;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.replication.NodeScript;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +22,7 @@ class ModelScriptTest {
     private final World world = new World(1, null);
     private final Keyspace keys = new Keyspace(world, key -> {});
     private final ModelScript model = new ModelScript(keys);
+    private String incarnation = "";
     private int version = 1;
     private int since;
     private int number;
@@ -32,10 +31,23 @@ class ModelScriptTest {
     void randomStepsGetTheSameReplies() throws Exception {
         Set<String> errors = new TreeSet<>();
         try (RedisServer server = RedisServer.start(0);
-                TestClient client = server.connect();
-                InputStream lua = requireNonNull(NodeScript.class.getResourceAsStream("node.lua"))) {
-            client.send("SCRIPT", "LOAD", new String(lua.readAllBytes(), ISO_8859_1));
+                TestClient client = server.connect()) {
+            client.send("SCRIPT", "LOAD", NodeScript.source());
+            // The script takes a missing key for an evicted one only if the server has evicted something.
+            for (String line : List.of(
+                    "SET x y",
+                    "CONFIG SET maxmemory-policy allkeys-random",
+                    "CONFIG SET maxmemory 1",
+                    "GET x",
+                    "CONFIG SET maxmemory 0")) {
+                client.send(line.split(" ", -1));
+            }
+            keys.set("x", "y");
+            model.evict("x");
             String sha = read(client).lines().toList().get(1);
+            for (int i = 0; i < 5; i++) {
+                read(client);
+            }
             for (int i = 0; i < CALLS; i++) {
                 List<String> words = new ArrayList<>(List.of("EVALSHA", sha, "0"));
                 words.addAll(i == 0 || world.chance(2) ? claim() : anyStep());
@@ -46,14 +58,21 @@ class ModelScriptTest {
                 if (reply.startsWith("-")) {
                     errors.add(reply.split(" ", 2)[0]);
                 }
-                if (world.chance(2)) {
-                    String lost = world.oneOf(List.of(ModelScript.HINTS, ModelScript.GUARDS));
+                while (world.chance(15)) {
+                    String lost = world.oneOf(
+                            List.of(ModelScript.STATE, ModelScript.FLOORS, ModelScript.HINTS, ModelScript.GUARDS));
                     client.ask("DEL " + lost);
-                    keys.remove(lost);
+                    model.evict(lost);
                 }
+                if (i > CALLS / 2 && world.below(200) == 0) {
+                    client.ask("FLUSHALL");
+                    keys.run(new Command(List.of("FLUSHALL")));
+                    model.flushed();
+                }
+                incarnation = model.incarnation().isEmpty() ? incarnation : model.incarnation();
             }
         }
-        assertThat(errors).contains("-LOST", "-NEWER");
+        assertThat(errors).contains("-LOST", "-NEWER", "-EVICTED", "-AGAIN");
     }
 
     private static String read(TestClient client) throws IOException {
@@ -61,7 +80,7 @@ class ModelScriptTest {
     }
 
     private List<String> claim() {
-        return List.of("claim", "0000000" + world.below(2) + "-" + world.below(100));
+        return List.of("claim", "0000000" + world.below(2) + "-" + world.below(100), incarnation);
     }
 
     private List<String> anyStep() {
@@ -69,10 +88,11 @@ class ModelScriptTest {
             version++;
             since = world.chance(50) ? since : version;
         }
-        String step = world.oneOf(List.of("enter", "report", "take", "take", "put", "put", "put"));
+        String step =
+                world.oneOf(List.of("enter", "report", "take", "take", "put", "put", "put", "mark", "restore", "drop"));
         List<String> words = new ArrayList<>(List.of(
                 step,
-                world.chance(3) ? "another" : model.incarnation(),
+                world.chance(3) ? "another" : incarnation,
                 String.format(Locale.ROOT, "%019d", world.chance(5) ? version - 1 : version),
                 Integer.toString(since)));
         List<String> some = KEYS.subList(world.below(KEYS.size()), KEYS.size());
@@ -81,6 +101,8 @@ class ModelScriptTest {
             words.addAll(List.of("p" + world.below(2), "" + (++number + world.below(8)), "" + first));
             some.subList(0, first).forEach(key -> words.addAll(List.of(key, "(" + number + ")")));
             some.subList(first, some.size()).forEach(key -> words.addAll(List.of(key, "dump", "-2", "")));
+        } else if (step.equals("drop")) {
+            words.addAll(some);
         } else if (!step.equals("enter")) {
             words.add("" + first);
             words.addAll(step.equals("take") ? some : List.of());

@@ -85,6 +85,7 @@ final class ModelServer {
         starts++;
         lastId = 0;
         hasScript = false;
+        script.restarted();
         claimed = "";
         if (snapshot != null) {
             keys.load(snapshot);
@@ -96,6 +97,7 @@ final class ModelServer {
     void flush() {
         world.report("!", this, "is flushed");
         keys.run(new Command(List.of("FLUSHALL")));
+        script.flushed();
         flushed = claimed.isEmpty() ? flushed : claimed;
         claimed = "";
         lostData = true;
@@ -136,7 +138,10 @@ final class ModelServer {
         }
         String before = script.incarnation();
         String reply = script.run(command);
-        if (!script.incarnation().equals(before)) {
+        if (command.isStep("claim")
+                && !script.incarnation().equals(before)
+                && !reply.startsWith("-")
+                && script.version().equals("0")) {
             claimed = script.incarnation();
         }
         return reply;

@@ -28,6 +28,15 @@ final class Operator {
                         .toList());
     }
 
+    /** Six nodes in three zones. */
+    static Topology inZones() {
+        Topology topology = first(6);
+        for (int i = 0; i < 6; i++) {
+            topology = topology.with(topology.nodes().get(i).withZone("zone" + i % 3));
+        }
+        return topology;
+    }
+
     Topology present() {
         return cast.store.newest().topology();
     }

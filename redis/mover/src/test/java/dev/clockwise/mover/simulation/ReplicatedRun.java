@@ -8,9 +8,8 @@ import dev.clockwise.mover.simulation.Run.Violation;
 import dev.clockwise.mover.simulation.Traffic.Promise;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
-import dev.clockwise.topology.HistoryEntry;
-import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +35,6 @@ final class ReplicatedRun {
     private final Operator operator;
     private final Outages outages;
     private final List<Violation> violations = new ArrayList<>();
-    private boolean recovering;
 
     private ReplicatedRun(World world, ReplicationPlot plot, @Nullable ReplicationRule without) {
         this.world = world;
@@ -45,7 +43,9 @@ final class ReplicatedRun {
         this.cast = new Cast(
                 world,
                 Cast.HOSTS.size(),
-                Operator.first(3 + world.below(3)),
+                plot == ReplicationPlot.LOST_ZONE || (plot.compareTo(ReplicationPlot.LOST_ZONE) > 0 && world.chance(30))
+                        ? Operator.inZones()
+                        : Operator.first(3 + world.below(3)),
                 quorum ? Promise.QUORUM_READS : Promise.PRIMARY_READS,
                 all -> new ReplicationSabotage(all, without));
         this.traffic = cast.traffic;
@@ -57,7 +57,8 @@ final class ReplicatedRun {
                 ReplicationOptions.Acknowledge.ALL,
                 world.below(2),
                 quorum && without != ReplicationRule.WRITE_BACK ? Reads.QUORUM : Reads.PRIMARY,
-                ReplicationOptions.DEFAULT.largestKey());
+                ReplicationOptions.DEFAULT.largestKey(),
+                plot == ReplicationPlot.ALL_HOLDERS_OF_A_CACHE_DOWN ? LostKeys.MISS : LostKeys.FAIL);
         world.report("#", cast.replication);
     }
 
@@ -73,7 +74,7 @@ final class ReplicatedRun {
     }
 
     private List<Violation> play() {
-        cast.store.observers.add(this::judge);
+        cast.store.observers.add(entry -> copies.look());
         IntStream.range(0, 2 + world.below(2)).forEach(each -> cast.startRouter(cast.store.newest()));
         writeAll();
         if (plot != ReplicationPlot.MOVE_IN_A_STORM || world.chance(70)) {
@@ -103,14 +104,6 @@ final class ReplicatedRun {
         return kind.apply(cast, outages);
     }
 
-    private void judge(HistoryEntry entry) {
-        boolean before = recovering;
-        recovering =
-                entry.revision().replication().filter(Replication::isRecovering).isPresent();
-        require(before || !recovering || entry.who().startsWith("recovery"), "the last in-sync copy is failed over");
-        copies.look();
-    }
-
     void moveInPeace() {
         moveInPeace(operator.anyTarget());
     }
@@ -119,6 +112,11 @@ final class ReplicatedRun {
         Topology target = scenes(MoveScenes::new).deadNode();
         awaitClients();
         moveInPeace(target);
+    }
+
+    void loseZone() {
+        List<String> errors = scenes(AvailabilityScenes::new).lostZone();
+        require(errors.isEmpty(), "errors after the failover of a zone: " + errors);
     }
 
     /** It must succeed, whatever the faults have left behind. No client may notice it. */
@@ -143,7 +141,7 @@ final class ReplicatedRun {
         require(traffic.errors.isEmpty(), "errors in a move in peace: " + traffic.errors);
     }
 
-    /** An operator only cancels the move of a dead mover, and recovers from more losses than there are replicas. */
+    /** An operator only cancels the move of a dead mover, and recovers keys whose last in-sync copies have lost their incarnations. */
     private void endFaults() {
         world.report("# the faults end");
         cast.cues.clear();
@@ -156,14 +154,14 @@ final class ReplicatedRun {
             cast.cancel();
             awaitMovers();
         }
-        world.until(() -> copies.areAllGood() || copies.needOperator(), PATIENCE);
+        world.until(() -> copies.isSettled() || copies.needOperator(), PATIENCE);
         if (copies.needOperator()) {
             cast.outcomes.clear();
             operator.recover();
             awaitMovers();
             requireMoved();
         }
-        await(() -> copies.areAllGood() && areRoutersCalm(), "the fleet does not come back into sync");
+        await(() -> copies.isSettled() && areRoutersCalm(), "the fleet does not come back into sync");
         awaitClients();
     }
 

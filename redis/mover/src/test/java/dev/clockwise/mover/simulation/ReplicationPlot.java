@@ -28,7 +28,11 @@ enum ReplicationPlot {
     LATE_REMOVAL(scene(MoveScenes::new, MoveScenes::lateRemoval)),
     LATE_PUT(scene(WriteScenes::new, WriteScenes::latePut)),
     LONG_SLEEP(scene(MoveScenes::new, MoveScenes::longSleep)),
-    DISASTER(scene(RefillScenes::new, RefillScenes::disaster));
+    DISASTER(scene(RefillScenes::new, RefillScenes::disaster)),
+    LOST_ZONE(ReplicatedRun::loseZone),
+    ALL_HOLDERS_DOWN(scene(AvailabilityScenes::new, AvailabilityScenes::allHoldersDown)),
+    ALL_HOLDERS_OF_A_CACHE_DOWN(scene(AvailabilityScenes::new, AvailabilityScenes::allHoldersDown)),
+    EVICTION(scene(AvailabilityScenes::new, AvailabilityScenes::eviction));
 
     @SuppressWarnings("ImmutableEnumChecker") // these are methods without state
     final Consumer<ReplicatedRun> round;

@@ -37,19 +37,19 @@ final class ReplicationSabotage implements Tampering {
         boolean put = command.isStep("put");
         return switch (rule) {
             case INCARNATION -> hideRestart(session, command);
-            case ENTER -> command.isStep("enter") && !isOfRefill(session) ? server.script.counts() : null;
+            case ENTER -> isEntry(command) && !isOfRefill(session) ? server.script.counts() : null;
             case ENTER_PRIMARY -> enterOnlyBeforeWrites(session, command);
             case ENTER_JOINER ->
-                (command.isStep("enter") || command.isStep("report")) && !is(server, State.IN_SYNC)
+                (isEntry(command) || command.isStep("report")) && !is(server, State.IN_SYNC)
                         ? server.script.counts()
                         : null;
             case PRIMARY_VERSION -> take ? session.run(underNewest(server, command)) : null;
             case REPLICA_VERSION -> put ? session.run(underNewest(server, command)) : null;
-            case GUARD -> put ? forget(server, ModelScript.GUARDS) : null;
-            case FLOOR -> put && !server.keys.has(ModelScript.GUARDS) ? forget(server, ModelScript.FLOORS) : null;
+            case GUARD -> put ? emptyGuards(server) : null;
+            case FLOOR -> put && !server.keys.has(ModelScript.GUARDS) ? resetFloors(server) : null;
             case ALL -> put && server.hasScript && !session.wire.program.isMover() ? putLater(server, command) : null;
             case HINT -> take ? session.run(command.with(ModelScript.OWN, "0")) : null;
-            case HINT_COUNT -> command.isStep("enter") ? recountHints(server) : null;
+            case HINT_COUNT -> isEntry(command) ? recountHints(server) : null;
             case SCAN_BOTH ->
                 command.is("SCAN") && is(server, State.JOINING) ? Resp.array(Resp.text("0"), Resp.array()) : null;
             case EXPIRY -> take ? session.run(command).replaceAll("string\r\n:\\d+", "string\r\n:99999999") : null;
@@ -57,10 +57,14 @@ final class ReplicationSabotage implements Tampering {
         };
     }
 
+    private static boolean isEntry(Command command) {
+        return command.isStep("enter") || command.isStep("poll");
+    }
+
     /** The run id stays, and the script takes any incarnation. */
     private static @Nullable String hideRestart(Session session, Command command) {
         ModelServer server = session.wire.server;
-        if (command.is(Command.NODE_SCRIPT) && !command.isStep("claim")) {
+        if (command.is(Command.NODE_SCRIPT) && !command.isStep("claim") && !command.isStep("routers")) {
             server.keys.setField(ModelScript.STATE, "incarnation", command.word(ModelScript.INCARNATION));
         }
         return command.is("INFO") ? session.run(command).replace(server.runId(), server + "0") : null;
@@ -74,7 +78,7 @@ final class ReplicationSabotage implements Tampering {
 
     private @Nullable String enterOnlyBeforeWrites(Session session, Command command) {
         ModelScript script = session.wire.server.script;
-        if (command.isStep("enter") && script.incarnation().equals(command.word(ModelScript.INCARNATION))) {
+        if (isEntry(command) && script.incarnation().equals(command.word(ModelScript.INCARNATION))) {
             putOff.put(session, command);
             return script.counts();
         }
@@ -91,8 +95,16 @@ final class ReplicationSabotage implements Tampering {
                 : command;
     }
 
-    private static @Nullable String forget(ModelServer server, String key) {
-        server.keys.remove(key);
+    private static @Nullable String emptyGuards(ModelServer server) {
+        server.keys.remove(ModelScript.GUARDS);
+        server.keys.setField(ModelScript.GUARDS, "complete", "1");
+        return null;
+    }
+
+    private static @Nullable String resetFloors(ModelServer server) {
+        server.keys.fields(ModelScript.FLOORS).keySet().stream()
+                .filter(field -> field.startsWith("high ") || field.startsWith("floor "))
+                .forEach(field -> server.keys.setField(ModelScript.FLOORS, field, "0"));
         return null;
     }
 
@@ -171,6 +183,7 @@ final class ReplicationSabotage implements Tampering {
                         section.placement(),
                         section.replicas(),
                         section.members().stream().map(change).toList(),
-                        section.next())));
+                        section.next(),
+                        section.outages())));
     }
 }

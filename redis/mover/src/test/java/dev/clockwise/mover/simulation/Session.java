@@ -38,6 +38,7 @@ final class Session {
     private @Nullable List<Command> transaction;
     private @Nullable Command blocked;
     private long blocks;
+    private long usedAt;
 
     /** What is queued for a stalled program. Each message stands for many writes. */
     private long queuedBytes;
@@ -66,6 +67,7 @@ final class Session {
     }
 
     void receive(Command command) {
+        usedAt = world.nanoTime();
         unread.add(command);
         serve();
     }
@@ -125,7 +127,8 @@ final class Session {
     static String list(List<Session> sessions) {
         return Resp.text(sessions.stream()
                 .map(each -> "id=" + each.id + " addr=" + each.wire + " name=" + each.name + " flags="
-                        + (each.tracking == Tracking.OFF ? "N" : "t") + " omem=" + each.queuedBytes + "\n")
+                        + (each.tracking == Tracking.OFF ? "N" : "t") + " idle="
+                        + (each.world.nanoTime() - each.usedAt) / World.SECONDS + " omem=" + each.queuedBytes + "\n")
                 .collect(Collectors.joining()));
     }
 

@@ -27,6 +27,9 @@ final class Traffic {
     /** So many clients of one router use one key at a time. With more, the check of a history takes too long. */
     private static final int CROWD = 2;
 
+    /** The first keys are strings. */
+    private static final int STRINGS = 5;
+
     /** What the replies must satisfy. */
     enum Promise {
         /** They are linearizable, and a key expires on time. */
@@ -111,6 +114,13 @@ final class Traffic {
         visit(router, key, Visit::read);
     }
 
+    /** Writes two strings by one command, and reads them by another. */
+    void setAndGetTwo(Cast.RunningRouter router) {
+        int first = world.below(STRINGS);
+        String second = keys.get((first + 1 + world.below(STRINGS - 1)) % STRINGS);
+        visit(router, keys.get(first), visit -> visit.setAndGetWith(second));
+    }
+
     void pop(Cast.RunningRouter router, String list) {
         visit(router, list, Visit::pop);
     }
@@ -153,6 +163,7 @@ final class Traffic {
     /** What one client does with one key. Most send a write and a read in one pipeline. */
     private final class Visit {
         private final Client client;
+        private final Cast.RunningRouter running;
         private final Program router;
         private final long version;
         private final String key;
@@ -163,6 +174,7 @@ final class Traffic {
 
         Visit(Client client, Cast.RunningRouter router, String key) {
             this.client = client;
+            this.running = router;
             this.router = router.program();
             this.version = router.fleet().table().version();
             this.key = key;
@@ -199,6 +211,29 @@ final class Traffic {
                 });
             }
             read();
+        }
+
+        /** After an error, either key may have been written. */
+        void setAndGetWith(String otherKey) {
+            Visit other = new Visit(client, running, otherKey);
+            client.ask("MSET " + key + " " + token + " " + otherKey + " " + other.token, reply -> {
+                for (Visit each : List.of(this, other)) {
+                    if (each.failed(reply)) {
+                        note(each.key, new Call(Kind.SET, each.token, start, KeyHistory.UNKNOWN));
+                    } else {
+                        each.ran(Kind.SET, each.token);
+                    }
+                }
+            });
+            client.ask("MGET " + key + " " + otherKey, reply -> {
+                for (int i = 0; !failed(reply) && i < 2; i++) {
+                    Visit each = i == 0 ? this : other;
+                    Value value = ((Value.Values) reply).values().get(i);
+                    if (!each.failed(value)) {
+                        each.ran(Kind.READ, value instanceof Value.Nothing ? "" : value.toString());
+                    }
+                }
+            });
         }
 
         private String appending() {

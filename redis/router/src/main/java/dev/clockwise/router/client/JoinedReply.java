@@ -19,6 +19,7 @@ public final class JoinedReply {
     private final Function<ByteBuf[], ByteBuf> join;
     private final ByteBuf[] replies;
     private int missing;
+    private boolean cancelled;
     /** Bytes of the replies that are there. */
     private long held;
     /** Replaces the reply, if follow-up work has failed. */
@@ -68,6 +69,10 @@ public final class JoinedReply {
 
     /** The reply of this number, which this owns from now on. */
     public void put(int number, ByteBuf reply) {
+        if (cancelled) {
+            reply.release();
+            return;
+        }
         ClientSession session = pending.session();
         ByteBuf admitted = session.admit(pending, reply);
         if (admitted != null) {
@@ -79,6 +84,17 @@ public final class JoinedReply {
             session.memory().count();
         }
         arrived();
+    }
+
+    /** Drops all parts, also those that are still to come. Somebody else completes the client's reply. */
+    public void cancel() {
+        cancelled = true;
+        release();
+    }
+
+    /** Returns whether {@link #cancel} was called. */
+    public boolean isCancelled() {
+        return cancelled;
     }
 
     private void arrived() {

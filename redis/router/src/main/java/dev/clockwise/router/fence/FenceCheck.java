@@ -167,7 +167,8 @@ final class FenceCheck {
             handshake.refuse("it has lost its fence, and the store of the topology cannot be read:"
                     + " new connections wait for the store, because keys may have moved");
         } else {
-            CompletableFuture<?> unused = write(0).thenRun(() -> fencing.fencedAt(handshake, fence));
+            CompletableFuture<?> unused = write(0).thenCompose(written -> fencing.unreadableVersion())
+                    .thenAccept(known -> fencing.fencedAt(handshake, Math.max(fence, known)));
         }
     }
 

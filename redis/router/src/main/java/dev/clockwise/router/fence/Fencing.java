@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** The step of the handshake that admits a channel only if its version passes the server's {@link Fence}. Used in one event loop. */
@@ -27,13 +29,22 @@ public final class Fencing implements Handshake.Step {
     private final Consumer<Handshake> before;
     private final Set<String> warnings = new HashSet<>();
 
+    /** The highest fence that any event loop of this process has found above its version. */
+    private final AtomicLong highestFence;
+
     /** The source is asked when a node has no fence, or a newer one. */
     public Fencing(TopologySource source, EventLoop loop, NodeOptions options) {
-        this(source, loop, options, handshake -> {});
+        this(source, loop, options, new AtomicLong(), handshake -> {});
     }
 
     /** The same, where {@code before} sends its calls first and may refuse the channel. */
-    public Fencing(TopologySource source, EventLoop loop, NodeOptions options, Consumer<Handshake> before) {
+    public Fencing(
+            TopologySource source,
+            EventLoop loop,
+            NodeOptions options,
+            AtomicLong highestFence,
+            Consumer<Handshake> before) {
+        this.highestFence = highestFence;
         this.before = before;
         this.source = source;
         this.loop = loop;
@@ -66,7 +77,18 @@ public final class Fencing implements Handshake.Step {
         }
     }
 
+    /**
+     * Returns the highest fence that was found, if the source cannot be read; 0 otherwise. A server that has lost its fence
+     * must not let in a router that knows of a newer version. If the source can be read, that fence may have been false.
+     */
+    CompletableFuture<Long> unreadableVersion() {
+        return highestFence.get() == 0
+                ? CompletableFuture.completedFuture(0L)
+                : version(source.read()).handle((version, problem) -> problem == null ? 0 : highestFence.get());
+    }
+
     private void readDocument(Handshake handshake, long fence) {
+        highestFence.accumulateAndGet(fence, Math::max);
         CompletableFuture<?> unused = storedVersion().whenComplete((stored, problem) -> {
             if (problem == null && stored < fence) {
                 handshake.refuse("it is fenced at version " + fence + ", and the source has version " + stored
@@ -93,8 +115,11 @@ public final class Fencing implements Handshake.Step {
 
     /** The version in the store itself. It completes in this loop, and fails if the store stays silent. */
     CompletableFuture<Long> storedVersion() {
-        CompletableFuture<Long> version =
-                source.readNewest().toCompletableFuture().thenApply(Revision::version);
+        return version(source.readNewest());
+    }
+
+    private CompletableFuture<Long> version(CompletionStage<Revision> read) {
+        CompletableFuture<Long> version = read.toCompletableFuture().thenApply(Revision::version);
         Duration patience = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
         Future<?> timer = loop.schedule(() -> version.cancel(false), patience.toNanos(), TimeUnit.NANOSECONDS);
         return version.whenCompleteAsync((found, problem) -> timer.cancel(false), loop);

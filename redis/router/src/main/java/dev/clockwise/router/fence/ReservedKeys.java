@@ -11,8 +11,13 @@ public final class ReservedKeys {
     public static final String REPLICATION = "clockwise:replication";
 
     /** All of them. */
-    public static final List<String> ALL =
-            List.of(Fence.KEY, REPLICATION, REPLICATION + ":hints", REPLICATION + ":guards", REPLICATION + ":floors");
+    public static final List<String> ALL = List.of(
+            Fence.KEY,
+            REPLICATION,
+            REPLICATION + ":hints",
+            REPLICATION + ":guards",
+            REPLICATION + ":floors",
+            REPLICATION + ":scratch");
 
     private static final byte[][] NAMES =
             ALL.stream().map(InternalCommand::bytes).toArray(byte[][]::new);

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class Fleet implements AutoCloseable {
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
+    private final AtomicLong highestFence = new AtomicLong();
     private final MoveWaits waits = new MoveWaits();
 
     /** The table of the highest version that was accepted. It may not be published yet. */
@@ -122,7 +124,7 @@ public final class Fleet implements AutoCloseable {
             EventLoop loop, PrimaryWatch primaries, BiConsumer<Handshake, RoutingTable> greeting) {
         ClusterFeed feed = cluster;
         if (feed == null) {
-            return new Fencing(source, loop, options.nodes(), handshake -> {
+            return new Fencing(source, loop, options.nodes(), highestFence, handshake -> {
                 primaries.greet(handshake);
                 greeting.accept(handshake, tableOf(handshake));
             });

@@ -37,10 +37,13 @@ public final class FleetLog implements FleetEvents {
         Topology topology = revision.topology();
         if (revision.replication().isPresent()) {
             LOG.info(
-                    "topology of version {} is active, {} replicas: {}",
+                    "topology of version {} is active, {} replicas: {}{}",
                     revision.version(),
                     revision.storedReplicas(),
-                    states(revision.replication().get()));
+                    states(revision.replication().get()),
+                    revision.replication().get().mayLackCopies(topology)
+                            ? "; some keys may have no in-sync copy: see clockwise topology show"
+                            : "");
             return;
         }
         LOG.info(

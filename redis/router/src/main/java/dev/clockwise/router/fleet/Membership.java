@@ -35,6 +35,7 @@ public final class Membership {
     private final Map<String, Holder> byServer;
     private final Reach reach;
     private final long hintsSince;
+    private final int maxCopiesOutOfSync;
     private final boolean calm;
 
     private Membership(Revision revision, Placement placement, @Nullable Placement next) {
@@ -53,7 +54,8 @@ public final class Membership {
                 .mapToLong(Member::since)
                 .findFirst()
                 .orElse(0);
-        this.calm = section.notInSync().isEmpty();
+        this.calm = section.notInSync().isEmpty() && section.outages().isEmpty();
+        this.maxCopiesOutOfSync = section.maxCopiesOn(revision.topology(), section.notInSync());
     }
 
     private Membership(Membership same, Reach reach) {
@@ -68,8 +70,10 @@ public final class Membership {
         this.byNextId = same.byNextId;
         this.reach = reach;
         this.hintsSince = same.hintsSince;
+        this.maxCopiesOutOfSync = same.maxCopiesOutOfSync;
         this.calm = !isBehind()
                 && section.notInSync().isEmpty()
+                && section.outages().isEmpty()
                 && holders().stream().allMatch(this::reaches);
     }
 
@@ -149,6 +153,26 @@ public final class Membership {
         return calm;
     }
 
+    /** Returns a lower bound on the in-sync copies of any key that has one. */
+    public int minCopiesInSync() {
+        return Math.max(1, section.tolerated() + 1 - maxCopiesOutOfSync);
+    }
+
+    /** Returns whether some keys may have no in-sync copy. */
+    public boolean mayLackCopies() {
+        return !section.outages().isEmpty() || isInLegacyRecovery();
+    }
+
+    /** Returns whether {@code recover} of release 1.0 has accepted a loss and not ended. It recorded no outage. */
+    public boolean isInLegacyRecovery() {
+        return section.outages().isEmpty() && maxCopiesOutOfSync > section.tolerated();
+    }
+
+    /** Returns the servers that this router cannot connect to, sorted. */
+    public List<String> unreachableServers() {
+        return reach.unreachable().keySet().stream().sorted().toList();
+    }
+
     /** Whether this router can connect to a server. */
     public boolean reaches(Holder holder) {
         return !reach.unreachable().containsKey(holder.server());
@@ -177,7 +201,11 @@ public final class Membership {
     List<Node> serving() {
         List<Holder> inSync = holders().stream().filter(Holder::isInSync).toList();
         List<Holder> reached = inSync.stream().filter(this::reaches).toList();
-        return (byId.size() - reached.size() <= section.tolerated() ? reached : inSync)
+        List<Member> others = byId.values().stream()
+                .filter(holder -> !holder.isInSync() || !reaches(holder))
+                .map(Holder::member)
+                .toList();
+        return (section.mayHoldAllCopies(revision.topology(), others) ? inSync : reached)
                 .stream().map(Holder::node).toList();
     }
 }

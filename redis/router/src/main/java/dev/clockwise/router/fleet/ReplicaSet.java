@@ -2,17 +2,23 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Outage;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The holders of one key: its preference list, and behind that the holders that a move adds. It is loaded for one key after
- * another, and allocates nothing. Not thread-safe.
+ * another, and allocates nothing unless there is an outage. Not thread-safe.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ReplicaSet {
+
+    private static final Comparator<Member> BY_RECENCY =
+            Comparator.comparingLong(entry -> entry.missing() == Member.Missing.ALL ? -1 : entry.since());
 
     private Node[] nodes = {};
     private Node[] nextNodes = {};
@@ -26,6 +32,8 @@ public final class ReplicaSet {
     private int primary;
 
     private int inSync;
+
+    private @Nullable Outage outage;
 
     /** Loads the key that is the first {@code length} bytes of an array. */
     public ReplicaSet load(Membership membership, byte[] key, int length) {
@@ -44,6 +52,16 @@ public final class ReplicaSet {
                 primary = i;
                 inSync++;
             }
+        }
+        outage = membership.section().outages().isEmpty()
+                ? null
+                : membership
+                        .section()
+                        .outageOf(Arrays.stream(nodes, 0, present).map(Node::id).toList())
+                        .orElse(null);
+        if (outage != null) {
+            primary = present;
+            inSync = 0;
         }
         size = present;
         int coming = membership.next == null ? 0 : membership.next.owners(key, 0, length, nextNodes);
@@ -86,7 +104,7 @@ public final class ReplicaSet {
         return -1;
     }
 
-    /** The first holder that is in sync; null during a recovery, if there is none. */
+    /** The first holder that is in sync; null if the key has no in-sync copy. */
     public @Nullable Holder primary() {
         return primary == present ? null : holders[primary];
     }
@@ -98,25 +116,48 @@ public final class ReplicaSet {
 
     /** Whether the holder at an index gets the key's writes, but may lack the key. */
     public boolean isRefilled(int index) {
-        return holders[index].takesWrites() && (index >= present || !holders[index].isInSync());
+        return holders[index].takesWrites() && (index >= present || !holders[index].isInSync() || outage != null);
     }
 
-    /** Where a refill reads the key: at its primary. Without one, at the holder with data that was in sync last. */
-    public Holder source() {
-        if (primary < present) {
-            return holders[primary];
-        }
-        Holder best = holders[0];
-        for (int i = 1; i < present; i++) {
-            best = recency(holders[i]) > recency(best) ? holders[i] : best;
-        }
-        return best;
+    /** Returns the outage that has left the key without an in-sync copy; null if there is none. */
+    public @Nullable Outage outage() {
+        return outage;
     }
 
-    private static long recency(Holder holder) {
-        return holder.member().missing() == Member.Missing.ALL
-                ? -1
-                : holder.member().since();
+    /** Returns the primary, or else a last holder that has kept its data; null if there is none. Joining ones come first. */
+    public @Nullable Holder completeCopy() {
+        Outage cause = outage;
+        return cause == null
+                ? primary()
+                : Arrays.stream(holders, 0, present)
+                        .filter(holder -> cause.hasCompleteCopy(holder.member()))
+                        .max(Comparator.comparing(Holder::takesWrites))
+                        .orElse(null);
+    }
+
+    /** Returns the holder with data that was in sync last, among those that take writes; null if none takes writes. */
+    public @Nullable Holder bestCopy() {
+        return Arrays.stream(holders, 0, present)
+                .filter(Holder::takesWrites)
+                .max(Comparator.comparing(this::dataOf, BY_RECENCY))
+                .orElse(null);
+    }
+
+    /** Returns the entry that tells how current a holder's copy of this key is. */
+    public Member dataOf(Holder holder) {
+        return outage == null
+                ? holder.member()
+                : outage.member(holder.member().id()).orElseThrow();
+    }
+
+    /** Returns where routers meet for a channel of this name: at the first in-sync node, or else at the owner. */
+    public Holder meetingPoint() {
+        for (int i = 0; i < present; i++) {
+            if (holders[i].isInSync()) {
+                return holders[i];
+            }
+        }
+        return holders[0];
     }
 
     /** Whether the primary must note the key for a holder that is out of sync. */
@@ -149,10 +190,12 @@ public final class ReplicaSet {
         return null;
     }
 
-    /** The first holder that is in sync and reachable; null if there is none. */
-    public @Nullable Holder reader(Membership membership) {
+    /** Returns the first holder that is in sync and reachable, other than {@code avoided}; null if there is none. */
+    public @Nullable Holder reader(Membership membership, Node avoided) {
         for (int i = primary; i < present; i++) {
-            if (holders[i].isInSync() && membership.reaches(holders[i])) {
+            if (holders[i].isInSync()
+                    && membership.reaches(holders[i])
+                    && !holders[i].node().equals(avoided)) {
                 return holders[i];
             }
         }

@@ -8,8 +8,10 @@ package dev.clockwise.router.fleet;
  *     than the replicas. A number above the replicas stands for all
  * @param reads how keys are read
  * @param largestKey a key of more bytes may not grow, because each write copies all of it
+ * @param lostKeys what becomes of keys that have lost every in-sync copy
  */
-public record ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads reads, int largestKey) {
+public record ReplicationOptions(
+        Acknowledge acknowledge, int minInSync, Reads reads, int largestKey, LostKeys lostKeys) {
 
     /** Writes wait for all in-sync replicas, reads go to the primary, and a key may have 1 MiB. */
     public static final ReplicationOptions DEFAULT = new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20);
@@ -28,6 +30,24 @@ public record ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads r
         PRIMARY,
         /** At the primary, and answered when all in-sync replicas have the value. That costs as much as a write. */
         QUORUM
+    }
+
+    /** What becomes of keys that have lost every in-sync copy. */
+    public enum LostKeys {
+        /** Their commands fail until a last holder returns with its data, or an operator runs {@code clockwise recover}. */
+        FAIL,
+        /** They are deleted as soon as one of their nodes answers, and are then served again. This suits caches. */
+        MISS
+    }
+
+    /** Creates options under which lost keys fail. */
+    public ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads reads, int largestKey) {
+        this(acknowledge, minInSync, reads, largestKey, LostKeys.FAIL);
+    }
+
+    /** Returns these options with another treatment of lost keys. */
+    public ReplicationOptions withLostKeys(LostKeys other) {
+        return new ReplicationOptions(acknowledge, minInSync, reads, largestKey, other);
     }
 
     /** Checks the limits. */

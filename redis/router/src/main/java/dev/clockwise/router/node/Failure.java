@@ -42,6 +42,11 @@ public record Failure(Kind kind, String text) {
         return kind.code() + " " + text;
     }
 
+    /** Returns whether the call was sent, and its node then stayed silent for too long. */
+    public boolean isTimeout() {
+        return kind == Kind.UNKNOWN && text.contains(Cause.SILENT.text());
+    }
+
     private static final int MOST_SHOWN = 200;
 
     /** What a node said, for people, on one line, and not too long. */

@@ -84,7 +84,10 @@ final class BlockingCommands {
                 ? command.request.frame().retain()
                 : RequestReader.request(ByteBufAllocator.DEFAULT, sent).frame();
         Wait wait = new Wait(command, words, frame, table, loop.pool().borrow(node, session.protocol()));
-        wait.replicate = replicated.after(command.client, command.pending, table, wait.connection, copied);
+        if (!copied.isEmpty()) {
+            wait.replicate =
+                    replicated.defer(command.client, command.pending, table).add(wait.connection, copied)::start;
+        }
         waits.put(command.client, wait);
         if (command.spec.name().equals("xread")) {
             StreamEnds.note(wait.connection, words, wait.keys);

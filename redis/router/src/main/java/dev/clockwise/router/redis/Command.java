@@ -36,6 +36,12 @@ final class Command {
     @Nullable
     Failure unsent;
 
+    /** The node that left this read unanswered, so that another copy is asked. */
+    Node failedAt = Node.NONE;
+
+    /** Whether the servers were asked for the scripts that it names. */
+    boolean scriptsLookedUp;
+
     /** The redirects of a blocking command or EXEC in a Redis Cluster. */
     Redirects.@Nullable Trail trail;
 

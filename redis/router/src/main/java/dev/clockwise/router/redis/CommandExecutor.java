@@ -24,13 +24,16 @@ import dev.clockwise.wire.command.Gather;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Pieces;
 import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * have ended or wait too. So the client's order is kept, and no other client waits. Used in that loop.
  */
 final class CommandExecutor {
+    /** Reads of one key whose cost the client chooses, by a negative count. */
+    private static final Set<String> UNBOUNDED_READS = Set.of("srandmember", "hrandfield", "zrandmember");
+
     final BlockingCommands blocking;
     final ReplicatedWrites replicated;
     final @Nullable NearReads near;
@@ -69,7 +75,10 @@ final class CommandExecutor {
         this.local = local;
         this.moveWaits = shared.waits();
         this.replicated = new ReplicatedWrites(
-                loop, planner, new Replicator(loop, shared.replication(), shared.onNewerVersion()));
+                loop,
+                planner,
+                new Replicator(loop, shared.replication(), shared.onNewerVersion()),
+                new ReplicatedScripts(loop, shared.wrappedScripts(), this::resume));
         NearCache cache = shared.nearCache();
         this.near = cache == null ? null : new NearReads(loop, planner, cache, this::resume);
         ClusterFeed cluster = loop.cluster();
@@ -88,16 +97,20 @@ final class CommandExecutor {
             if (near != null && near.answers(command, table)) {
                 return;
             }
-            if (command.treatment == Treatment.KEYED) {
+            Membership membership = table.membership();
+            if (membership != null) {
+                replicated.scripts.prepare(command, membership);
+            }
+            if (command.treatment == Treatment.KEYED && command.failedAt.isNone()) {
                 Node only = planner.onlyOwner(table, command.spec, request);
-                if (only != null && table.membership() != null) {
+                if (only != null && membership != null) {
                     replicated.behind(command, table, only, replicated.keys(table, command.spec, request));
                 }
                 owner = only;
             }
             if (owner != null) {
                 // The common case needs no plan: the call takes the request's own frame.
-                command.send(owner, new Relay(command, table, request.frame()));
+                command.send(owner, new Relay(command, table, owner, request.frame()));
             } else {
                 dispatch(command, table);
             }
@@ -149,12 +162,29 @@ final class CommandExecutor {
     private void sendKeyed(Command command, RoutingTable table) {
         List<byte[]> keys = replicated.keys(table, command.spec, command.request);
         Plan plan = plan(command, table);
-        replicated.behind(command, table, plan::nodeOfKey, keys);
-        send(command, table, plan);
+        if (ReplicatedScripts.isWrapped(table, command.spec)) {
+            sendScript(command, table, plan.parts().get(0), keys);
+        } else {
+            replicated.behind(command, table, plan::nodeOfKey, keys);
+            send(command, table, plan);
+        }
+    }
+
+    private void sendScript(Command command, RoutingTable table, Plan.Part part, List<byte[]> keys) {
+        part.frame().release();
+        Node node = part.node();
+        command.send(
+                node,
+                new ScriptCall(
+                        command,
+                        node,
+                        replicated.wrap(Objects.requireNonNull(table.membership()), command.spec, command.request),
+                        replicated.behindScript(command, table, node, keys),
+                        failure -> retries(command, table, node, failure)));
     }
 
     private Plan plan(Command command, RoutingTable table) {
-        return planner.plan(table, command.spec, command.request);
+        return planner.plan(table, command.spec, command.request, command.failedAt);
     }
 
     private void atEveryNode(Command command, RoutingTable table) {
@@ -173,9 +203,24 @@ final class CommandExecutor {
             case "keys" -> listing.keys(command, table);
             case "randomkey" -> listing.randomKey(command, table);
             case "dbsize", "info" -> KeyCounts.send(command, table, plan(command, table));
+            case "script|exists" -> scriptExists(command, table);
             case "config|set" -> NodeSettings.set(command, table);
             case "script|kill", "function|kill" -> kill(command, plan(command, table));
             default -> send(command, table, plan(command, table));
+        }
+    }
+
+    private void scriptExists(Command command, RoutingTable table) {
+        if (table.membership() == null) {
+            send(command, table, plan(command, table));
+            return;
+        }
+        Request request =
+                RequestReader.request(ByteBufAllocator.DEFAULT, replicated.scripts.rewriteExists(command.request));
+        try {
+            send(command, table, planner.plan(table, command.spec, request));
+        } finally {
+            request.release();
         }
     }
 
@@ -185,7 +230,7 @@ final class CommandExecutor {
         if (plan.join() == Gather.NONE
                 && plan.parts().size() == 1
                 && first.followUps().isEmpty()) {
-            command.send(first.node(), new Relay(command, table, first.frame()));
+            command.send(first.node(), new Relay(command, table, first.node(), first.frame()));
             return;
         }
         JoinedReply joined = joined(command, plan);
@@ -194,7 +239,11 @@ final class CommandExecutor {
 
             CompletableFuture<NodeConnection> sent = new CompletableFuture<>();
             part.followUps().forEach(followUp -> joined.waitFor(sent.thenCompose(followUp::after)));
-            command.send(part.node(), joined.call(i, part.frame(), isRead(command.spec)));
+            command.send(
+                    part.node(),
+                    command.treatment == Treatment.SPLIT && mayFailOver(command, table)
+                            ? new ReadPart(command, table, part, joined, i)
+                            : joined.call(i, part.frame(), isRead(command.spec)));
             sent.complete(command.client.to(part.node()));
         }
     }
@@ -226,30 +275,94 @@ final class CommandExecutor {
         }
     }
 
-    /** A whole command at one node. If that cannot be reached and the table has changed, the command gets a second attempt. */
+    /** A whole command at one node. */
     private final class Relay extends RelayedCall {
         private final Command command;
         private final RoutingTable table;
+        private final Node node;
 
-        Relay(Command command, RoutingTable table, ByteBuf frame) {
+        Relay(Command command, RoutingTable table, Node node, ByteBuf frame) {
             super(command.pending, frame, isRead(command.spec));
             this.command = command;
             this.table = table;
+            this.node = node;
         }
 
         @Override
         protected void failed(Failure failure) {
-            // A replica can answer a read that its primary has left unanswered.
-            boolean repeatable = failure.kind() == Failure.Kind.DOWN
-                    || (table.membership() != null && command.spec.kind() == CommandKind.READ);
-            boolean mayRetry = repeatable && command.unsent == null && command.request.hasArguments();
-            if (mayRetry && loop.isOutdated(table) && !loop.isClosed()) {
-                command.unsent = failure;
-                retry(command);
-            } else {
+            if (!retries(command, table, node, failure)) {
                 super.failed(failure);
             }
         }
+    }
+
+    /** A part of a replicated read that is split by node. If it fails, the whole command is planned again. */
+    private final class ReadPart extends RelayedCall {
+        private final Command command;
+        private final RoutingTable table;
+        private final Node node;
+        private final JoinedReply joined;
+        private final int number;
+
+        ReadPart(Command command, RoutingTable table, Plan.Part part, JoinedReply joined, int number) {
+            super(command.pending, part.frame(), true);
+            this.command = command;
+            this.table = table;
+            this.node = part.node();
+            this.joined = joined;
+            this.number = number;
+            command.request.frame().retain();
+        }
+
+        @Override
+        protected void answered(ByteBuf reply) {
+            joined.put(number, reply);
+            command.request.release();
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            if (!joined.isCancelled() && retries(command, table, node, failure)) {
+                joined.cancel();
+            } else {
+                joined.put(number, command.session.error(failure.error()));
+            }
+            command.request.release();
+        }
+    }
+
+    /**
+     * Gives a failed command its one further attempt, if it may have one, and returns whether it did. That is a read that
+     * another copy can answer, or an unsent command whose route may have changed.
+     */
+    private boolean retries(Command command, RoutingTable table, Node node, Failure failure) {
+        boolean atOtherCopy = failure.kind() != Failure.Kind.OVERLOADED && mayFailOver(command, table);
+        boolean repeatable = failure.kind() == Failure.Kind.DOWN
+                || (table.membership() != null && command.spec.kind() == CommandKind.READ && !failure.isTimeout());
+        if (command.unsent != null
+                || !command.request.hasArguments()
+                || loop.isClosed()
+                || !(atOtherCopy || (repeatable && loop.isOutdated(table)))) {
+            return false;
+        }
+        command.unsent = failure;
+        command.failedAt = atOtherCopy ? node : Node.NONE;
+        retry(command);
+        return true;
+    }
+
+    /**
+     * Returns whether a read may go to another copy after a timeout. Its cost must be bounded by the size of its keys.
+     * Any other read may itself be what stalls its node, and would stall the next copy too.
+     */
+    private boolean mayFailOver(Command command, RoutingTable table) {
+        CommandSpec spec = command.spec;
+        return table.membership() != null
+                && spec.kind() == CommandKind.READ
+                && !planner.isCopied(table, spec)
+                && (command.treatment == Treatment.SPLIT
+                        || (command.treatment == Treatment.KEYED && spec.onlyKey() > 0))
+                && !UNBOUNDED_READS.contains(spec.name());
     }
 
     /** Plans a command again that was surely not carried out. The caller keeps its reference to the request. */

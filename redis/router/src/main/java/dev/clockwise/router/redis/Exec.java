@@ -10,16 +10,20 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.redis.Transaction.Queued;
+import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +36,8 @@ final class Exec extends RelayedCall {
     private final NodeConnection to;
     private final Command command;
     private final PendingReply pending;
-    private final Runnable replicate;
+    private final ReplicatedWrites replicated;
+    private final ReplicatedWrites.DeferredCopies copies;
     private final boolean reusable;
 
     /** The error of a script can hold line ends, and then more bytes follow the reply. */
@@ -57,18 +62,19 @@ final class Exec extends RelayedCall {
 
     Exec(
             RedisClient client,
-            @Nullable Redirects redirects,
+            CommandExecutor executor,
             NodeConnection to,
             Command command,
-            Runnable replicate,
+            ReplicatedWrites.DeferredCopies copies,
             boolean reusable) {
         super(command.pending, InternalCommand.frame("EXEC"), false);
         this.client = client;
-        this.redirects = redirects;
+        this.redirects = executor.redirects;
         this.to = to;
         this.command = command;
         this.pending = command.pending;
-        this.replicate = replicate;
+        this.replicated = executor.replicated;
+        this.copies = copies;
         this.reusable = reusable;
     }
 
@@ -82,6 +88,12 @@ final class Exec extends RelayedCall {
             if (each.spec().treatment() == Treatment.ELEMENT_SCAN) {
                 scans.set(i);
                 frame = ElementScans.forServer(to.node(), frame);
+            } else if (ReplicatedScripts.isWrapped(copies.table, each.spec())) {
+                Request request = each.request();
+                frame = replicated
+                        .wrap(Objects.requireNonNull(copies.table.membership()), each.spec(), request)
+                        .frame();
+                request.release();
             }
             sendBefore(frame, each.spec().kind());
         }
@@ -120,9 +132,10 @@ final class Exec extends RelayedCall {
     }
 
     @Override
-    protected void answered(ByteBuf reply) {
+    protected void answered(ByteBuf arrived) {
+        ByteBuf reply = scripted && copies.table.membership() != null ? unwrapped(arrived) : arrived;
         if (!(begun && RedisProtocol.isNothing(reply))) {
-            replicate.run();
+            startCopies();
         }
         giveBack(client, to, reusable && !(scripted && mayHoldError(reply)), reply);
         if (!begun) {
@@ -141,6 +154,20 @@ final class Exec extends RelayedCall {
         } else {
             pending.complete(() -> ElementScans.forClient(client, to.node(), reply, scans));
             reply.release();
+        }
+    }
+
+    private ByteBuf unwrapped(ByteBuf arrived) {
+        List<byte[]> written = new ArrayList<>();
+        ByteBuf reply = ScriptWrapper.unwrap(arrived, written);
+        copies.add(to, replicated.scripts.copyable(copies.table, to.node(), written));
+        return reply;
+    }
+
+    /** A split transaction starts its copies when all parts have ended. */
+    private void startCopies() {
+        if (part == null) {
+            copies.start();
         }
     }
 
@@ -181,7 +208,7 @@ final class Exec extends RelayedCall {
     protected void failed(Failure failure) {
         to.abort();
         if (failure.kind() == Failure.Kind.UNKNOWN) {
-            replicate.run();
+            startCopies();
         } else if (follows(Redirect.after(failure, false))) {
             return;
         }

@@ -48,7 +48,7 @@ final class KeyListing {
     void scan(Command command, RoutingTable table) {
 
         Planner.awaitSwitch(table);
-        List<Node> nodes = Planner.everyNode(table);
+        List<Node> nodes = Planner.nodesWithAllKeys(table);
         long cursor;
         try {
             cursor = Long.parseUnsignedLong(command.request.argument(1).toString(StandardCharsets.US_ASCII));
@@ -115,7 +115,7 @@ final class KeyListing {
 
     void keys(Command command, RoutingTable table) {
         Planner.awaitSwitch(table);
-        List<Node> nodes = Planner.everyNode(table);
+        List<Node> nodes = Planner.nodesWithAllKeys(table);
         JoinedReply joined =
                 new JoinedReply(command.pending, replies -> allVisible(command.client, table, replies), nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
@@ -149,7 +149,7 @@ final class KeyListing {
     void randomKey(Command command, RoutingTable table) {
         Planner.awaitSwitch(table);
         List<NodeConnection> nodes =
-                Planner.everyNode(table).stream().map(command.client::to).toList();
+                Planner.nodesWithAllKeys(table).stream().map(command.client::to).toList();
         command.session.awaitReplies();
         List<CompletableFuture<Value>> draws = nodes.stream()
                 .map(node -> InternalCommand.send(node, "RANDOMKEY"))

@@ -56,9 +56,6 @@ final class Receipts {
         if (lost || now == null) {
             return 0;
         }
-        return fewest != NO_WRITE && now.version() == version
-                ? fewest
-                : Math.max(
-                        0, now.section().tolerated() - now.section().notInSync().size());
+        return fewest != NO_WRITE && now.version() == version ? fewest : now.minCopiesInSync() - 1;
     }
 }

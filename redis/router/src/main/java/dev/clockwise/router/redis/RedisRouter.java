@@ -11,6 +11,7 @@ import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationMeter;
+import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.router.replication.Supervisor;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
@@ -61,7 +62,8 @@ public final class RedisRouter implements AutoCloseable {
         fleet = Fleet.start(source, environment, options, standIns, Incarnation::check);
         FleetLoop first = fleet.controlLoop();
         learned = LearnedCommands.learning(first);
-        Scripts scripts = new Scripts(first, fleet.table());
+        ScriptCatalog wrappedScripts = new ScriptCatalog();
+        Scripts scripts = new Scripts(first, fleet.table(), wrappedScripts);
         first.watch(scripts);
         first.loop().execute(scripts::start);
         first.watch(standIns.watcherOfMoves(first, fleet.table()));
@@ -77,7 +79,15 @@ public final class RedisRouter implements AutoCloseable {
             first.loop().execute(() -> cache.changed(first.table()));
         }
         shared = new SharedParts(
-                learned, scripts, clients, fleet.waits(), replication, supervisor::readStore, samples, cache);
+                learned,
+                scripts,
+                wrappedScripts,
+                clients,
+                fleet.waits(),
+                replication,
+                supervisor::readStore,
+                samples,
+                cache);
     }
 
     /** Makes the part that serves the clients of one event loop. */

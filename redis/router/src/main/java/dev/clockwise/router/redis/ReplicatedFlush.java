@@ -52,7 +52,7 @@ final class ReplicatedFlush implements Replicator.Waiter {
         this.under = under;
         this.planner = planner;
         this.replicator = replicator;
-        this.nodes = new ArrayDeque<>(Planner.everyNode(table));
+        this.nodes = new ArrayDeque<>(Planner.nodesWithAllKeys(table));
     }
 
     void start() {

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.ReplyGate;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -19,8 +20,11 @@ import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,10 +39,12 @@ final class ReplicatedWrites {
 
     final Replicator replicator;
 
+    final ReplicatedScripts scripts;
     private final Planner planner;
     private final boolean waitsForReplicas;
 
-    ReplicatedWrites(FleetLoop loop, Planner planner, Replicator replicator) {
+    ReplicatedWrites(FleetLoop loop, Planner planner, Replicator replicator, ReplicatedScripts scripts) {
+        this.scripts = scripts;
         this.planner = planner;
         this.replicator = replicator;
         this.waitsForReplicas = loop.options().replication().acknowledge() == ReplicationOptions.Acknowledge.ALL;
@@ -57,11 +63,62 @@ final class ReplicatedWrites {
                 large.requireValue(
                         keys.get(spec.treatment() == Treatment.SPLIT ? (i - 1) / spec.step() : 0), request.length(i));
             }
-            if (spec.kind() != CommandKind.OVERWRITE) {
-                keys.forEach(large::requireRoomToGrow);
+            growingKeys(spec, keys).forEach(large::requireRoomToGrow);
+            Holder full = replicator.fullReplica(Objects.requireNonNull(table.membership()), keys);
+            if (full != null) {
+                throw new RefusedException("OOM command not allowed when used memory > 'maxmemory' at " + full
+                        + ", a replica of this key: nothing was sent; delete keys, or raise its maxmemory");
             }
         }
         return keys;
+    }
+
+    /** Returns the keys to which a command that may use memory adds. It only reads, shrinks or replaces the others. */
+    private static List<byte[]> growingKeys(CommandSpec spec, List<byte[]> keys) {
+        boolean targetIsSource = keys.stream().skip(1).anyMatch(key -> Arrays.equals(key, keys.get(0)));
+        return switch (spec.name()) {
+            case "lmove", "blmove", "rpoplpush", "brpoplpush" -> targetIsSource ? List.of() : keys.subList(1, 2);
+            case "sunionstore", "zunionstore" -> targetIsSource ? keys.subList(0, 1) : List.of();
+            case "pfmerge" -> keys.subList(0, 1);
+            case "getset",
+                    "restore",
+                    "copy",
+                    "bitop",
+                    "sort",
+                    "georadius",
+                    "georadiusbymember",
+                    "xgroup|create",
+                    "xgroup|createconsumer" -> List.of();
+            default -> spec.kind() == CommandKind.OVERWRITE || spec.name().endsWith("store") ? List.of() : keys;
+        };
+    }
+
+    /** Returns the wrapped form of a script's request, which stays the caller's. */
+    ReplicatedScripts.Rewritten wrap(Membership under, CommandSpec spec, Request request) {
+        return scripts.rewrite(spec, request, replicator.fullReplica(under, planner.keysOf(spec, request)) != null);
+    }
+
+    /**
+     * Like {@link #behind}, for a wrapped script. The reply also waits for the undeclared keys, which the caller must give
+     * to the result once, even if there are none.
+     */
+    Consumer<List<byte[]>> behindScript(Command command, RoutingTable table, Node node, List<byte[]> keys) {
+        Membership under = table.membership();
+        if (under == null || !planner.isCopied(table, command.spec)) {
+            return written -> {};
+        }
+        NodeConnection connection = command.client.to(node);
+        Write write = new Write(
+                command.client, command.pending, under, keys.size() + 1, command.spec.kind() == CommandKind.READ);
+        keys.forEach(key -> replicator.copyBehind(connection, under, key, write));
+        Replicator.Run run = replicator.enter(connection, under);
+        return written -> {
+            for (byte[] key : scripts.copyable(table, node, written)) {
+                write.open++;
+                replicator.copyAfter(run, key, write);
+            }
+            write.copied(under.section().tolerated());
+        };
     }
 
     /** Call it just before a command with these keys is sent to one node, on the shared connection. */
@@ -81,34 +138,42 @@ final class ReplicatedWrites {
         }
     }
 
-    /**
-     * Call it just before a command is sent on a connection of its own. Run the result when the command may have been
-     * carried out, before the client gets its reply.
-     */
-    Runnable after(
-            RedisClient client,
-            PendingReply pending,
-            RoutingTable table,
-            NodeConnection connection,
-            List<byte[]> keys) {
-        Membership under = table.membership();
-        if (under == null || keys.isEmpty()) {
-            return () -> {};
+    /** The copies of one reply whose commands run on connections of their own. It does nothing without replication. */
+    final class DeferredCopies {
+        final RoutingTable table;
+        private final RedisClient client;
+        private final PendingReply pending;
+        private final Map<NodeConnection, Replicator.Run> runs = new HashMap<>();
+        private final List<Consumer<Write>> copies = new ArrayList<>();
+
+        private DeferredCopies(RedisClient client, PendingReply pending, RoutingTable table) {
+            this.client = client;
+            this.pending = pending;
+            this.table = table;
         }
-        return after(client, pending, under, Map.of(connection, keys));
+
+        /** Adds keys. The first call for a connection must come before its commands are sent, even without keys. */
+        DeferredCopies add(NodeConnection connection, List<byte[]> keys) {
+            Membership under = table.membership();
+            if (under != null) {
+                Replicator.Run run = runs.computeIfAbsent(connection, unused -> replicator.enter(connection, under));
+                keys.forEach(key -> copies.add(write -> replicator.copyAfter(run, key, write)));
+            }
+            return this;
+        }
+
+        /** Starts the copies. Call it when the commands may have been carried out, before the client gets its reply. */
+        void start() {
+            Membership under = table.membership();
+            if (under != null && !copies.isEmpty()) {
+                Write write = new Write(client, pending, under, copies.size(), false);
+                copies.forEach(copy -> copy.accept(write));
+            }
+        }
     }
 
-    /** The same for one reply whose keys are written on several connections. Each has a key. */
-    Runnable after(RedisClient client, PendingReply pending, Membership under, Map<NodeConnection, List<byte[]>> keys) {
-        List<Consumer<Write>> copies = new ArrayList<>();
-        keys.forEach((connection, its) -> {
-            Replicator.Run run = replicator.enter(connection, under);
-            its.forEach(key -> copies.add(write -> replicator.copyAfter(run, key, write)));
-        });
-        return () -> {
-            Write write = new Write(client, pending, under, copies.size(), false);
-            copies.forEach(copy -> copy.accept(write));
-        };
+    DeferredCopies defer(RedisClient client, PendingReply pending, RoutingTable table) {
+        return new DeferredCopies(client, pending, table);
     }
 
     /** WAIT: the number of in-sync replicas that have all of the client's writes. It does not wait for replicas that are out of sync. */

@@ -12,6 +12,9 @@ import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.replication.Link;
+import dev.clockwise.router.replication.NodeScript;
+import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -27,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +48,7 @@ final class Scripts implements TableWatcher {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FleetLoop loop;
+    private final ScriptCatalog catalog;
 
     /** The oldest is first, and is forgotten first. */
     private final Set<Value.Text> loaded = new LinkedHashSet<>();
@@ -54,7 +59,8 @@ final class Scripts implements TableWatcher {
     private long bytes;
     private RoutingTable present;
 
-    Scripts(FleetLoop loop, RoutingTable present) {
+    Scripts(FleetLoop loop, RoutingTable present, ScriptCatalog catalog) {
+        this.catalog = catalog;
         this.loop = loop;
         this.present = present;
     }
@@ -83,6 +89,11 @@ final class Scripts implements TableWatcher {
     void follow(Command command, RoutingTable table) {
         if (command.spec.name().equals("script|load")) {
             remember(command.request.argument(2));
+            if (table.membership() != null) {
+                byte[] script = ByteBufUtil.getBytes(command.request.argument(2));
+                Stream.concat(table.serving().stream(), table.joining().stream())
+                        .forEach(node -> loadWrapped(command.client.to(node), script));
+            }
         } else if (command.spec.name().equals("script|flush")) {
             forgetAll();
         } else if (!command.spec.name().startsWith("function|")) {
@@ -97,6 +108,19 @@ final class Scripts implements TableWatcher {
                             reply -> {},
                             failure -> loop.after(RETRY_NANOS, () -> carryUntilDone(table, node))));
         }
+    }
+
+    /** Loads the wrapped form of a script, and registers it for other routers. The client's own load reports any error. */
+    private CompletableFuture<?> loadWrapped(NodeConnection connection, byte[] script) {
+        ScriptCatalog.Wrapped wrapped = catalog.wrap(script);
+        return CompletableFuture.allOf(
+                        InternalCommand.send(
+                                connection,
+                                InternalCommand.bytes("SCRIPT"),
+                                InternalCommand.bytes("LOAD"),
+                                wrapped.text()),
+                        NodeScript.registerScript(Link.over(connection::send), wrapped.clientSha(), wrapped.sha()))
+                .handle((done, problem) -> problem == null);
     }
 
     private synchronized void remember(ByteBuf body) {
@@ -127,9 +151,13 @@ final class Scripts implements TableWatcher {
     @Override
     public CompletableFuture<Void> prepare(RoutingTable next) {
         return Stages.all(next.activeOrJoining().stream()
-                .filter(node -> !present.isActive(node))
-                .map(node -> carry(present, node))
+                .filter(node -> !present.isActive(node) || beginsReplication(next))
+                .map(node -> carry(present, node, next.membership() != null))
                 .toList());
+    }
+
+    private boolean beginsReplication(RoutingTable next) {
+        return present.membership() == null && next.membership() != null;
     }
 
     /** Carries again, because clients may have loaded more while the table was on its way. */
@@ -139,7 +167,9 @@ final class Scripts implements TableWatcher {
         Set<Node> returned = new HashSet<>(now.serving());
         before.serving().forEach(returned::remove);
         List<Node> joined = now.activeOrJoining().stream()
-                .filter(node -> !needsScripts(node) || (returned.contains(node) && now.membership() != null))
+                .filter(node -> !needsScripts(node)
+                        || beginsReplication(now)
+                        || (returned.contains(node) && now.membership() != null))
                 .toList();
         present = now;
         runs.keySet().retainAll(now.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
@@ -153,17 +183,27 @@ final class Scripts implements TableWatcher {
 
     private void carryUntilDone(RoutingTable before, Node node) {
         if (needsScripts(node) && !loop.isClosed()) {
-            CompletableFuture<?> unused = carry(before, node).whenComplete((done, problem) -> {
-                if (problem != null) {
-                    loop.after(RETRY_NANOS, () -> carryUntilDone(before, node));
-                }
-            });
+            CompletableFuture<?> unused = carry(before, node, present.membership() != null)
+                    .whenComplete((done, problem) -> {
+                        if (problem != null) {
+                            loop.after(RETRY_NANOS, () -> carryUntilDone(before, node));
+                        }
+                    });
         }
     }
 
     /** It fails if it should be tried again. */
-    private CompletableFuture<Void> carry(RoutingTable before, Node to) {
+    private CompletableFuture<Void> carry(RoutingTable before, Node to, boolean replicated) {
         CompletableFuture<Void> scripts = load(to, "SCRIPT", remembered());
+        if (replicated && !remembered().isEmpty()) {
+            NodeConnection connection = loop.exclusive(to, RedisProtocol.CONTROL);
+            scripts = CompletableFuture.allOf(
+                    scripts,
+                    Stages.all(remembered().stream()
+                            .map(script -> loadWrapped(connection, script.bytes()))
+                            .toList()));
+            connection.close();
+        }
         Map<Node, CompletableFuture<Map<String, Value.Text>>> lists = new LinkedHashMap<>();
         donors(before, to).forEach(donor -> lists.put(donor, libraries(donor)));
         return CompletableFuture.allOf(

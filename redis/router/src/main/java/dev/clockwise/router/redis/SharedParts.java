@@ -4,6 +4,7 @@ import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.hot.KeySamples;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.replication.ReplicationMeter;
+import dev.clockwise.router.replication.ScriptCatalog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 record SharedParts(
         LearnedCommands learned,
         Scripts scripts,
+        ScriptCatalog wrappedScripts,
         Clients clients,
         MoveWaits waits,
         ReplicationMeter replication,

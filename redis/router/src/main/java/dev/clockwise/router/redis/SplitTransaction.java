@@ -3,7 +3,6 @@ package dev.clockwise.router.redis;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
@@ -12,13 +11,8 @@ import dev.clockwise.router.route.Planner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.Gather;
 import dev.clockwise.wire.resp.Request;
-import dev.clockwise.wire.resp.RequestReader;
-import dev.clockwise.wire.resp.Value;
-import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,7 +57,7 @@ final class SplitTransaction {
             RedisClient client, Planner planner, RoutingTable table, List<Transaction.Queued> commands, Node first) {
         this.client = client;
         for (Transaction.Queued command : commands) {
-            Request request = request(command.frame());
+            Request request = command.request();
             try {
                 Plan plan = planner.transactionPlan(table, command.spec(), request);
                 if (plan == null) {
@@ -88,13 +82,6 @@ final class SplitTransaction {
         }
     }
 
-    private static Request request(byte[] frame) {
-        List<Value> words = ((Value.Values) ValueParser.parse(Unpooled.wrappedBuffer(frame))).values();
-        return RequestReader.request(
-                ByteBufAllocator.DEFAULT,
-                words.stream().map(word -> ((Value.Text) word).bytes()).toArray(byte[][]::new));
-    }
-
     private Part part(Node node) {
         return parts.computeIfAbsent(node, absent -> new Part(parts.size()));
     }
@@ -107,25 +94,14 @@ final class SplitTransaction {
 
     /** Call it just before the parts are sent. Returns what takes each node's reply to EXEC. */
     Map<Node, Consumer<ByteBuf>> begin(
-            PendingReply pending,
-            RoutingTable table,
-            ReplicatedWrites replicated,
-            Map<Node, NodeConnection> connections) {
-        Map<NodeConnection, List<byte[]>> copied = new LinkedHashMap<>();
-        parts.forEach((node, part) -> {
-            if (!part.copied.isEmpty()) {
-                copied.put(Objects.requireNonNull(connections.get(node)), part.copied);
-            }
-        });
-        Membership under = table.membership();
-        Runnable replicate =
-                under == null || copied.isEmpty() ? () -> {} : replicated.after(client, pending, under, copied);
+            PendingReply pending, ReplicatedWrites.DeferredCopies copies, Map<Node, NodeConnection> connections) {
+        parts.forEach((node, part) -> copies.add(Objects.requireNonNull(connections.get(node)), part.copied));
         JoinedReply joined = new JoinedReply(pending, this::join, parts.size());
         open = parts.size();
         Map<Node, Consumer<ByteBuf>> takers = new LinkedHashMap<>();
         parts.forEach((node, part) -> takers.put(node, reply -> {
             if (--open == 0) {
-                replicate.run();
+                copies.start();
             }
             joined.put(part.number, reply);
         }));

@@ -21,9 +21,12 @@ import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.RespWriter;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +50,15 @@ final class Transaction {
     /** About what remembering a key or a command costs beside its bytes. */
     private static final int OVERHEAD = 48;
 
-    record Queued(@SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {}
+    record Queued(@SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {
+        /** Parses the command again. The caller owns the result. */
+        Request request() {
+            List<Value> words = ((Value.Values) ValueParser.parse(Unpooled.wrappedBuffer(frame))).values();
+            return RequestReader.request(
+                    ByteBufAllocator.DEFAULT,
+                    words.stream().map(word -> ((Value.Text) word).bytes()).toArray(byte[][]::new));
+        }
+    }
 
     private final RedisClient client;
     private final Planner planner;
@@ -362,13 +373,13 @@ final class Transaction {
         }
         Map<Node, NodeConnection> connections = new LinkedHashMap<>();
         split.parts.keySet().forEach(at -> connections.put(at, opening.remove(at)));
-        Map<Node, Consumer<ByteBuf>> takers = split.begin(last.pending, table, executor.replicated, connections);
+        ReplicatedWrites.DeferredCopies copies = executor.replicated.defer(client, last.pending, table);
+        Map<Node, Consumer<ByteBuf>> takers = split.begin(last.pending, copies, connections);
         reset();
         client.session().memory().count();
         client.session().awaitReplies();
         split.parts.forEach((at, part) -> {
-            Exec exec = new Exec(
-                    client, executor.redirects, Objects.requireNonNull(connections.get(at)), last, () -> {}, true);
+            Exec exec = new Exec(client, executor, Objects.requireNonNull(connections.get(at)), last, copies, true);
             exec.part = takers.get(at);
             exec.sendBehind(part.commands);
         });
@@ -384,10 +395,10 @@ final class Transaction {
         List<Queued> commands = queued;
         Exec exec = new Exec(
                 client,
-                executor.redirects,
+                executor,
                 to,
                 last,
-                executor.replicated.after(client, last.pending, table, to, written),
+                executor.replicated.defer(client, last.pending, table).add(to, written),
                 !switched);
         if (executor.redirects != null && !watching) {
             exec.again = restoring(last);

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  *
  * @param name as the document has it
  * @param previous the one that the server had when it got this one, from its disk; empty if it had none
- * @param dumpFormat the version of its {@code DUMP} format. Servers can be replicas of each other only if theirs are equal
+ * @param dumpFormat the version of its {@code DUMP} format. Release 1.0 copies only between equal formats
  */
 public record Incarnation(String name, String previous, int dumpFormat) {
 
@@ -33,22 +33,21 @@ public record Incarnation(String name, String previous, int dumpFormat) {
     /** A payload of DUMP ends with two bytes of version and eight of checksum. */
     private static final int DUMP_FOOTER = 10;
 
-    /** The incarnation of a server. It gets a new one if it has none of its present run. The link must not reconnect. */
-    public static CompletableFuture<Incarnation> claim(Link link, RandomGenerator random) {
+    /**
+     * Returns the incarnation of a server, which gets a new one if it has none of its present run. The link must not reconnect.
+     *
+     * @param published the server's incarnation in the document; empty if there is none. Eviction does not end it
+     */
+    public static CompletableFuture<Incarnation> claim(Link link, String published, RandomGenerator random) {
         String suffix = HexFormat.of().toHexDigits(random.nextInt());
         return runId(link)
-                .thenCompose(run -> NodeScript.claim(link, mark(run) + "-" + suffix))
+                .thenCompose(run -> NodeScript.claim(link, mark(run) + "-" + suffix, published))
                 .thenCompose(reply -> {
                     List<Value> names = ((Value.Values) reply).values();
                     return dumpFormat(link)
                             .thenApply(format -> new Incarnation(
                                     names.get(0).toString(), names.get(1).toString(), format));
                 });
-    }
-
-    /** Whether the server came back without a member's keys. It may have loaded what it had while it was empty. */
-    public boolean isEmpty(Member member) {
-        return previous.isEmpty() || (member.missing() == Member.Missing.ALL && previous.equals(member.incarnation()));
     }
 
     /** The {@link #dumpFormat} of a server that has an incarnation. */
@@ -93,7 +92,7 @@ public record Incarnation(String name, String previous, int dumpFormat) {
                         handshake.busy();
                     } else if (failed != null && failed.text().startsWith("NOAUTH ")) {
                         return; // the fence cannot be read either, and that refusal names the remedy
-                    } else if (failed != null && failed.kind() != StepException.Kind.NEWER) {
+                    } else if (failed != null && !failed.refusesOlderCopies()) {
                         handshake.refuse(failed.text());
                     } else if (!isOfRun(holder.member(), handshake.runId())) {
                         handshake.refuse(StepException.lost().text());

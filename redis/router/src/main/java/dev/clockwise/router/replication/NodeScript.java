@@ -1,18 +1,13 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.wire.resp.Value;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Calls the steps of {@code node.lua} at one server, under one version. Results fail with {@link StepException}. Stateless. */
 public final class NodeScript {
@@ -21,8 +16,8 @@ public final class NodeScript {
     static final int MOST_KEYS = 256;
 
     private static final int VERSION_DIGITS = 19;
-    private static final byte[] SOURCE = source();
-    private static final byte[] SHA = InternalCommand.bytes(sha1(SOURCE));
+    private static final byte[] SOURCE = text(source());
+    private static final byte[] SHA = text(LuaSource.sha1(SOURCE));
     private static final byte[] EVAL = InternalCommand.bytes("EVAL");
     private static final byte[] EVALSHA = InternalCommand.bytes("EVALSHA");
     private static final byte[] NO_KEYS = {'0'};
@@ -37,25 +32,15 @@ public final class NodeScript {
      * @param hintsComplete false if it has lost or refused some
      * @param refilled so many keys a refill has brought under this version
      * @param reports rises while a refill runs
+     * @param full whether it is at its {@code maxmemory}, and cannot evict
      */
-    public record Report(long hints, boolean hintsComplete, long refilled, long reports) {}
+    public record Report(long hints, boolean hintsComplete, long refilled, long reports, boolean full) {}
 
     private NodeScript() {}
 
-    private static byte[] source() {
-        try (InputStream in = Objects.requireNonNull(NodeScript.class.getResourceAsStream("node.lua"))) {
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static String sha1(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Java offers no SHA-1", e);
-        }
+    /** Returns the text of the script. Its first line names it in a server's slow log. */
+    public static String source() {
+        return "-- clockwise:replication\n" + LuaSource.load("elements.lua") + LuaSource.load("node.lua");
     }
 
     /**
@@ -64,6 +49,27 @@ public final class NodeScript {
      */
     public static CompletableFuture<Report> enter(Link link, Membership under, Holder at) {
         return eval(link, words("enter", under, at, List.of())).thenApply(NodeScript::report);
+    }
+
+    /** Like {@link #enter}, and tells other routers which servers this one cannot reach. */
+    static CompletableFuture<Report> poll(Link link, Membership under, Holder at, String router) {
+        List<byte[]> arguments = List.of(text(router), text(String.join(" ", under.unreachableServers())));
+        return call(link, "poll", under, at, arguments).thenApply(NodeScript::report);
+    }
+
+    /** Returns what the routers have reported in their recent polls. */
+    static CompletableFuture<Value> routers(Link link) {
+        return evalUnversioned(link, "routers");
+    }
+
+    /** Records the SHA of a client script's wrapped form, for other routers. It keeps its place among other calls. */
+    public static CompletableFuture<Value> registerScript(Link link, String sha, String wrappedSha) {
+        return evalUnversioned(link, "script", sha, wrappedSha);
+    }
+
+    /** Returns what {@link #registerScript} has recorded at a server; a null reply if there is nothing. */
+    public static CompletableFuture<Value> findScript(Link link, String sha) {
+        return link.ask("HGET", ReservedKeys.REPLICATION, "script " + sha);
     }
 
     /** Tells other routers that a refill of this server is running. */
@@ -76,14 +82,21 @@ public final class NodeScript {
                 .values().stream()
                         .mapToLong(count -> ((Value.Number) count).number())
                         .toArray();
-        return new Report(counts[0], counts[0] == counts[1], counts[2], counts[3]);
+        return new Report(counts[0], counts[0] == counts[1], counts[2], counts[3], counts[4] == 1);
     }
 
     /** Returns the incarnation and the one before it. It writes this one, unless the server has one of its present run. */
-    static CompletableFuture<Value> claim(Link link, String incarnation) {
-        return eval(link, new byte[][] {
-            EVAL, SOURCE, NO_KEYS, InternalCommand.bytes("claim"), InternalCommand.bytes(incarnation)
-        });
+    static CompletableFuture<Value> claim(Link link, String incarnation, String published) {
+        return evalUnversioned(link, "claim", incarnation, published);
+    }
+
+    private static CompletableFuture<Value> evalUnversioned(Link link, String... arguments) {
+        return eval(
+                link,
+                Stream.concat(
+                                Stream.of(EVAL, SOURCE, NO_KEYS),
+                                Stream.of(arguments).map(NodeScript::text))
+                        .toArray(byte[][]::new));
     }
 
     /** Runs a step. Nothing may rely on its place among other calls, because it is sent again after a miss of the script cache. */
@@ -117,6 +130,10 @@ public final class NodeScript {
             words[HEAD + i] = arguments.get(i);
         }
         return words;
+    }
+
+    static byte[] text(String text) {
+        return InternalCommand.bytes(text);
     }
 
     static byte[] number(long number) {

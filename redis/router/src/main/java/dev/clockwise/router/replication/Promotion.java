@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.topology.document.Member;
@@ -51,6 +52,9 @@ final class Promotion {
     /** The refills that have failed under this version. */
     private int failures;
 
+    /** The version under which this router last completed a refill. */
+    private long refilledVersion = -1;
+
     private boolean responsible;
     private boolean running;
 
@@ -77,13 +81,14 @@ final class Promotion {
             progressAt = now;
             responsible &= !joining.isEmpty();
         }
-        if (joining.isEmpty()
-                || (under.section().isRecovering()
-                        && joining.size() < under.section().notInSync().size())) {
+        boolean awaitsOthers = under.isInLegacyRecovery()
+                && joining.size() < under.section().notInSync().size();
+        if ((joining.isEmpty() && !hasKeysToDelete(under)) || awaitsOthers) {
             return;
         }
-        NodeScript.Report report = meter.reports.get(joining.get(0).id());
-        if (joining.stream().allMatch(member -> member.state() == Member.State.PROMOTING)) {
+        NodeScript.Report report =
+                joining.isEmpty() ? null : meter.reports.get(joining.get(0).id());
+        if (!joining.isEmpty() && joining.stream().allMatch(member -> member.state() == Member.State.PROMOTING)) {
             promote(under, joining, now);
         } else if (refilled != null) {
             refilled.run();
@@ -104,31 +109,74 @@ final class Promotion {
         open.forEach(NodeConnection::close);
     }
 
+    private boolean deletesLostKeys() {
+        return loop.options().replication().lostKeys() == LostKeys.MISS;
+    }
+
+    /** Returns whether a node that is already in sync holds keys of an outage, which should become misses. */
+    private boolean hasKeysToDelete(Membership under) {
+        Replication section = under.section();
+        return deletesLostKeys()
+                && under.revision().next().isEmpty()
+                && section.outages().stream()
+                        .flatMap(outage -> outage.unresolved().stream())
+                        .anyMatch(entry -> section.member(entry.id())
+                                .filter(Member::isInSync)
+                                .isPresent());
+    }
+
     private void refill(Membership under, List<Member> joining) {
         running = true;
-        Refill refill = new Refill(under, holder -> connect(under, holder), Refill.Pace.FULL);
+        Refill refill = new Refill(
+                under,
+                holder -> connect(under, holder),
+                Refill.Pace.FULL,
+                deletesLostKeys() ? Refill.OnLoss.DELETE : Refill.OnLoss.KEEP);
         CompletableFuture<?> unused = refill.run().whenComplete((done, problem) -> {
-            if (version != under.version()) {
-                return;
-            }
-            if (problem == null) {
-                String what = names(joining) + " got " + Wording.plural(refill.keys(), "key")
-                        + (refill.wasHinted() ? " by hinted handoff" : " by a full refill");
-                Replication promoting = under.section()
-                        .withNotInSync(
-                                member -> member.isJoining() ? member.withState(Member.State.PROMOTING) : member);
-                Runnable proposal = () -> proposals.propose(under, promoting, what, meter.refills::increment);
+            if (version == under.version() && problem == null) {
+                refilledVersion = version;
+                Runnable proposal = () -> publishRefilled(under, joining, refill);
                 refilled = proposal;
                 stop();
                 proposal.run();
-                return;
+            } else if (version == under.version()) {
+                failed(under, joining, StepException.of(problem));
             }
-            if (proposals.isOpen(under) && StepException.of(problem).kind() != StepException.Kind.NEWER) {
-                proposals.report("the refill of " + names(joining) + " will begin again: "
-                        + StepException.of(problem).text());
-            }
-            retryLater(under, RETRY_NANOS << Math.min(failures++, MOST_DOUBLINGS));
         });
+    }
+
+    private void publishRefilled(Membership under, List<Member> joining, Refill refill) {
+        if (joining.isEmpty()) {
+            Replication section = under.section().withPromoted(under.revision().topology(), under.version() + 1, true);
+            proposals.propose(under, section, "the keys that lost every copy are deleted", () -> {});
+            return;
+        }
+        proposals.propose(
+                under,
+                under.section()
+                        .withNotInSync(
+                                member -> member.isJoining() ? member.withState(Member.State.PROMOTING) : member),
+                names(joining) + " got " + Wording.plural(refill.keys(), "key")
+                        + (refill.wasHinted() ? " by hinted handoff" : " by a full refill"),
+                meter.refills::increment);
+    }
+
+    /** A joining node that refuses copies would fail the clients' writes too, and keep other nodes from joining. */
+    private void failed(Membership under, List<Member> joining, StepException problem) {
+        Holder culprit = problem.holder();
+        if (problem.kind() == StepException.Kind.REFUSED
+                && culprit != null
+                && culprit.member().isJoining()) {
+            proposals.propose(
+                    under,
+                    under.section().withFailed(culprit.member(), under.version() + 1),
+                    problem.text() + "; it is out of sync again, and will rejoin later",
+                    () -> {});
+        } else if (proposals.isOpen(under) && problem.kind() != StepException.Kind.NEWER) {
+            proposals.report("the refill" + (joining.isEmpty() ? "" : " of " + names(joining)) + " will begin again: "
+                    + problem.text());
+        }
+        retryLater(under, RETRY_NANOS << Math.min(failures++, MOST_DOUBLINGS));
     }
 
     /** A refill needs all servers that take writes. The failover reports one that is down. */
@@ -169,7 +217,7 @@ final class Promotion {
             return;
         }
         Node node = under.revision().topology().node(joining.get(0).id()).orElseThrow();
-        CompletableFuture<?> unused = RouterList.at(Link.over(loop.to(node)::send))
+        CompletableFuture<?> unused = RouterList.versionsAt(Link.over(loop.to(node)::send))
                 .thenAccept(routers -> {
                     if (routers.containsValue(under.version() - 1)) {
                         loop.after(LOOK_NANOS, () -> awaitRouters(under, joining));
@@ -179,14 +227,15 @@ final class Promotion {
                 });
     }
 
+    /** Only the router that ran the refill knows whether it deleted the lost keys. */
     private void publishInSync(Membership under, List<Member> joining) {
+        boolean deleted = deletesLostKeys() && refilledVersion == under.version() - 1;
         proposals.propose(
                 under,
-                under.section()
-                        .withNotInSync(member -> member.isJoining()
-                                ? Member.inSync(member.id(), member.incarnation(), under.version() + 1)
-                                : member),
-                names(joining) + (joining.size() == 1 ? " is in sync" : " are in sync"),
+                under.section().withPromoted(under.revision().topology(), under.version() + 1, deleted),
+                names(joining)
+                        + (joining.size() == 1 ? " is in sync" : " are in sync")
+                        + (deleted && under.mayLackCopies() ? "; keys that lost every copy are deleted" : ""),
                 () -> {});
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * K12: copies the keys that joining nodes or the new holders of a move may lack. It runs beside the clients' writes, and the
@@ -45,7 +46,19 @@ public final class Refill {
         CompletableFuture<?> after(int keys, long bytes);
     }
 
+    /** What a refill does with a key whose last holders are down or have lost their data. */
+    public enum OnLoss {
+        /** Leaves the key as it is, and unavailable. */
+        KEEP,
+        /** Copies it from the node with data that was in sync last. */
+        USE_BEST_COPY,
+        /** Deletes it, so that no old value is served. */
+        DELETE
+    }
+
     private final Membership under;
+    private final OnLoss onLoss;
+    private final ServerTraits traits = new ServerTraits();
     private final Function<Holder, Link> connector;
     private final Pace pace;
     private final Map<String, Link> links = new HashMap<>();
@@ -58,7 +71,8 @@ public final class Refill {
     private boolean hinted;
 
     /** {@code connector} is asked once for each server. Its links must not reconnect. */
-    public Refill(Membership under, Function<Holder, Link> connector, Pace pace) {
+    public Refill(Membership under, Function<Holder, Link> connector, Pace pace, OnLoss onLoss) {
+        this.onLoss = onLoss;
         this.under = under;
         this.connector = connector;
         this.pace = pace;
@@ -92,7 +106,7 @@ public final class Refill {
     public CompletableFuture<Void> run() {
         List<Holder> live = under.holders().stream().filter(Holder::takesWrites).toList();
         List<Holder> refilled = live.stream()
-                .filter(holder -> !holder.isInSync() || under.revision().next().isPresent())
+                .filter(holder -> !holder.isInSync() || under.revision().next().isPresent() || under.mayLackCopies())
                 .toList();
         List<CompletableFuture<NodeScript.Report>> entries =
                 live.stream().map(holder -> watched(enter(holder))).toList();
@@ -161,7 +175,8 @@ public final class Refill {
                     List<Value> page = ((Value.Values) value).values();
                     List<byte[]> due = due(at, asTarget, ((Value.Values) page.get(1)).values());
                     byte[] next = ((Value.Text) page.get(0)).bytes();
-                    return report().thenCompose(reported -> copy(due, true))
+                    return report().thenCompose(reported -> dropLost(at, due))
+                            .thenCompose(dropped -> copy(due, true))
                             .thenCompose(copiedBytes -> pace.after(due.size(), copiedBytes))
                             .thenRun(() -> {
                                 if (Arrays.equals(next, new byte[] {'0'})) {
@@ -180,7 +195,8 @@ public final class Refill {
         for (Value each : new LinkedHashSet<>(found)) {
             byte[] key = ((Value.Text) each).bytes();
             int index = set.load(under, key).indexOf(at);
-            boolean isSource = set.source().server().equals(at.server());
+            Holder source = source();
+            boolean isSource = source != null && source.server().equals(at.server());
             boolean wanted = asTarget
                     ? index >= 0 && !isSource && set.isRefilled(index)
                     : isSource && IntStream.range(0, set.size()).anyMatch(i -> i != index && set.isRefilled(i));
@@ -189,6 +205,28 @@ public final class Refill {
             }
         }
         return due;
+    }
+
+    /** Returns where the key that is loaded is read; null if it has no source. */
+    private @Nullable Holder source() {
+        Holder complete = set.completeCopy();
+        if (complete != null && complete.takesWrites()) {
+            return complete;
+        }
+        return onLoss == OnLoss.USE_BEST_COPY || under.isInLegacyRecovery() ? set.bestCopy() : null;
+    }
+
+    private CompletableFuture<?> dropLost(Holder at, List<byte[]> due) {
+        List<byte[]> lost = new ArrayList<>();
+        for (int i = 0; onLoss != OnLoss.KEEP && under.mayLackCopies() && i < due.size(); i++) {
+            set.load(under, due.get(i));
+            if (source() == null) {
+                lost.add(due.get(i));
+            }
+        }
+        return lost.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : NodeScript.call(link(at), "drop", under, at, lost);
     }
 
     private CompletableFuture<Void> report() {
@@ -209,11 +247,14 @@ public final class Refill {
     private CompletableFuture<Long> copy(List<byte[]> some, boolean refilledOnly) {
         Map<Holder, List<Key>> bySource = new LinkedHashMap<>();
         for (byte[] key : some) {
-            bySource.computeIfAbsent(set.load(under, key).source(), none -> new ArrayList<>())
-                    .add(new Key(key));
+            set.load(under, key);
+            Holder source = source();
+            if (source != null) {
+                bySource.computeIfAbsent(source, none -> new ArrayList<>()).add(new Key(key));
+            }
         }
-        bySource.forEach(
-                (source, items) -> new Transfer(under, source, this::link, set, refilledOnly).run(link(source), items));
+        bySource.forEach((source, items) ->
+                new Transfer(under, source, this::link, set, refilledOnly, traits).run(link(source), items));
         List<Key> all = bySource.values().stream().flatMap(List::stream).toList();
         return Stages.all(all.stream().map(each -> each.size).toList()).thenCompose(done -> {
             long size = all.stream()

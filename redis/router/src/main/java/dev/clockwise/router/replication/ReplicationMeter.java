@@ -19,6 +19,8 @@ public final class ReplicationMeter {
     /** The last report of each node, by its id. */
     final Map<String, NodeScript.Report> reports = new ConcurrentHashMap<>();
 
+    final ServerTraits traits = new ServerTraits();
+
     volatile @Nullable String problem;
 
     /** So many keys of clients' commands were copied to their replicas. */

@@ -116,6 +116,20 @@ public final class Replicator implements TableWatcher {
         }
     }
 
+    /** Returns a replica of one of these keys that is at its {@code maxmemory}; null if there is none. */
+    public @Nullable Holder fullReplica(Membership under, List<byte[]> keys) {
+        for (int k = 0; k < keys.size() && meter.traits.isAnyFull(); k++) {
+            set.load(under, keys.get(k));
+            for (int i = 0; i < set.size(); i++) {
+                Holder holder = set.holder(i);
+                if (holder.takesWrites() && !holder.equals(set.primary()) && meter.traits.isFull(holder)) {
+                    return holder;
+                }
+            }
+        }
+        return null;
+    }
+
     /** Whether there is room for copies that no client waits for. */
     public boolean hasSpareRoom() {
         return bytes < mostBytes / 2;
@@ -135,8 +149,7 @@ public final class Replicator implements TableWatcher {
         }
         CompletableFuture<?> entry = NodeScript.enter(Link.over(connection::send), under, primary)
                 .handle((report, problem) -> {
-                    // A server that has a newer version refuses older copies too.
-                    if (problem != null && StepException.of(problem).kind() != StepException.Kind.NEWER) {
+                    if (problem != null && !StepException.of(problem).refusesOlderCopies()) {
                         throw StepException.at(primary, problem);
                     }
                     return version == under.version() && entered.add(primary.server());
@@ -198,7 +211,7 @@ public final class Replicator implements TableWatcher {
 
     private void take(Batch batch) {
         Membership under = batch.run().under();
-        new Transfer(under, batch.run().primary(), target -> link(under, target), set, false)
+        new Transfer(under, batch.run().primary(), target -> link(under, target), set, false, meter.traits)
                 .run(
                         Link.over(batch.connection()::send),
                         new ArrayList<>(batch.slots().values()));

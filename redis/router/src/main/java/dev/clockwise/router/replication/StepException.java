@@ -4,11 +4,14 @@ import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** A step of the protocol has failed at a server. */
 public final class StepException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
+
+    static final String LOST_TEXT = "it has restarted or was flushed, so it may lack keys";
 
     /** What the failure means. */
     public enum Kind {
@@ -18,6 +21,10 @@ public final class StepException extends RuntimeException {
         NEWER,
         /** The server has restarted or was flushed. */
         LOST,
+        /** The server has evicted its replication state. It still has its incarnation, and a router restores the state. */
+        EVICTED,
+        /** The server cannot read the {@code DUMP} format of the source. */
+        FORMAT,
         /** The server did not answer. */
         UNANSWERED,
         /** The server runs a script, or loads its data. */
@@ -27,10 +34,16 @@ public final class StepException extends RuntimeException {
     }
 
     private final Kind kind;
+    private final transient @Nullable Holder holder;
 
     StepException(Kind kind, String text) {
+        this(kind, text, null);
+    }
+
+    private StepException(Kind kind, String text, @Nullable Holder holder) {
         super(text, null, false, false);
         this.kind = kind;
+        this.holder = holder;
     }
 
     /** Returns a reply, or throws its error. */
@@ -42,14 +55,22 @@ public final class StepException extends RuntimeException {
             case "AGAIN" -> Kind.AGAIN;
             case "NEWER" -> Kind.NEWER;
             case "LOST" -> Kind.LOST;
+            case "EVICTED" -> Kind.EVICTED;
+            case "FORMAT" -> Kind.FORMAT;
             case "BUSY", "LOADING" -> Kind.BUSY;
             default -> Kind.REFUSED;
         };
-        throw kind == Kind.LOST ? lost() : new StepException(kind, Failure.shown(error.text()));
+        throw new StepException(
+                kind,
+                switch (kind) {
+                    case LOST -> LOST_TEXT;
+                    case EVICTED -> "it has evicted the state of replication, which a router restores";
+                    default -> Failure.shown(error.text());
+                });
     }
 
     static StepException lost() {
-        return new StepException(Kind.LOST, "it has restarted or was flushed, so it may lack keys");
+        return new StepException(Kind.LOST, LOST_TEXT);
     }
 
     /** The failure behind the problem of a stage. */
@@ -68,7 +89,7 @@ public final class StepException extends RuntimeException {
     static RuntimeException at(Holder holder, Throwable problem) {
         Throwable cause = cause(problem);
         if (cause instanceof StepException step && step.kind != Kind.NEWER) {
-            return new StepException(step.kind, holder + " failed: " + step.text());
+            return new StepException(step.kind, holder + " failed: " + step.text(), holder);
         }
         return cause instanceof RuntimeException other ? other : new CompletionException(cause);
     }
@@ -76,6 +97,17 @@ public final class StepException extends RuntimeException {
     /** What it means. */
     public Kind kind() {
         return kind;
+    }
+
+    /** Returns whether the server refuses copies under older versions all the same, as if a version had been entered. */
+    boolean refusesOlderCopies() {
+        return kind == Kind.NEWER || kind == Kind.EVICTED;
+    }
+
+    /** Returns the server that failed; null if that is unknown. */
+    @Nullable
+    Holder holder() {
+        return holder;
     }
 
     /** What happened, on one line. */

@@ -10,12 +10,14 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.topology.TopologySource;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 /**
  * Keeps a replicated fleet in sync without an operator. It polls the nodes, and lets {@link Failover}, {@link Rejoin} and
@@ -34,6 +36,7 @@ public final class Supervisor implements TableWatcher {
     private final Failover failover;
     private final Rejoin rejoin;
     private final Promotion promotion;
+    private final EvictionRepair evictionRepair;
 
     /** The servers that have not answered the last poll. */
     private final Set<String> asked = new HashSet<>();
@@ -43,6 +46,7 @@ public final class Supervisor implements TableWatcher {
 
     private final AtomicBoolean reading = new AtomicBoolean();
     private long version = -1;
+    private List<String> polledUnreachable = List.of();
     private long ticks;
     private boolean ticking;
 
@@ -54,6 +58,7 @@ public final class Supervisor implements TableWatcher {
         this.meter = meter;
         Proposals proposals = new Proposals(source, loop, meter);
         this.failover = new Failover(fleet, proposals, meter);
+        this.evictionRepair = new EvictionRepair(loop, proposals);
         this.promotion = new Promotion(loop, proposals, meter);
         this.rejoin = new Rejoin(fleet, proposals, () -> {
             promotion.takeOver();
@@ -87,7 +92,7 @@ public final class Supervisor implements TableWatcher {
             return;
         }
         if (ticks++ % TICKS_PER_POLL == 0) {
-            under.holders().stream().filter(under::reaches).forEach(holder -> poll(under, holder));
+            pollAll(under);
         }
         loop.after(TICK_NANOS, this::tick);
         act();
@@ -105,29 +110,46 @@ public final class Supervisor implements TableWatcher {
             version = under.version();
             meter.reports.keySet().removeIf(id -> under.section().member(id).isEmpty());
             ahead.values().removeIf(seen -> seen <= version);
+            meter.traits.onNewVersion(
+                    under.holders().stream().map(Holder::server).collect(Collectors.toSet()));
+        }
+        if (!under.unreachableServers().equals(polledUnreachable)) {
+            pollAll(under); // another router may be waiting for this one to agree to a failover
         }
         failover.check(under);
+        evictionRepair.check(under);
         rejoin.check(under);
         promotion.check(under);
     }
 
-    /** K1 and K2: finds a node that was flushed, and a version that this router has missed. */
+    private void pollAll(Membership under) {
+        polledUnreachable = under.unreachableServers();
+        under.holders().stream().filter(under::reaches).forEach(holder -> poll(under, holder));
+    }
+
+    /** Finds a node that was flushed, is full or has evicted its state, and a version that this router has missed (K1, K2). */
     private void poll(Membership under, Holder holder) {
         NodeConnection connection = loop.to(holder.node());
         if (!connection.isReady() || !asked.add(holder.server())) {
             return;
         }
-        CompletableFuture<?> unused = NodeScript.enter(Link.over(connection::send), under, holder)
+        CompletableFuture<?> unused = NodeScript.poll(
+                        Link.over(connection::send),
+                        under,
+                        holder,
+                        loop.options().nodes().name())
                 .whenComplete((report, problem) -> {
                     asked.remove(holder.server());
                     if (problem == null) {
                         meter.reports.put(holder.node().id(), report);
+                        meter.traits.setFull(holder, report.full());
                         seen(holder, 0);
                         return;
                     }
                     StepException failed = StepException.of(problem);
                     switch (failed.kind()) {
                         case NEWER -> readOrStop(holder, failed.version());
+                        case EVICTED -> evictionRepair.start(under, holder);
                         case LOST, REFUSED -> connection.reconnect(failed.text());
                         default -> {}
                     }

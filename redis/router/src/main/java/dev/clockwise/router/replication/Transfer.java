@@ -75,14 +75,24 @@ final class Transfer {
     private final Function<Holder, Link> links;
     private final ReplicaSet set;
     private final boolean refilledOnly;
+    private final ServerTraits traits;
+    private final boolean byElements;
 
     /** {@code set} is only borrowed. The targets are all replicas, or only those that are refilled. */
-    Transfer(Membership under, Holder source, Function<Holder, Link> links, ReplicaSet set, boolean refilledOnly) {
+    Transfer(
+            Membership under,
+            Holder source,
+            Function<Holder, Link> links,
+            ReplicaSet set,
+            boolean refilledOnly,
+            ServerTraits traits) {
         this.under = under;
         this.source = source;
         this.links = links;
         this.set = set;
         this.refilledOnly = refilledOnly;
+        this.traits = traits;
+        this.byElements = traits.needsElements(source);
     }
 
     /** Takes distinct keys over a link to the source, and puts them. */
@@ -103,7 +113,8 @@ final class Transfer {
         List<byte[]> arguments = new ArrayList<>(1 + items.size());
         arguments.add(NodeScript.number(hinted));
         items.forEach(item -> arguments.add(item.key));
-        CompletableFuture<?> unused = NodeScript.call(from, "take", under, source, arguments)
+        CompletableFuture<?> unused = NodeScript.call(
+                        from, byElements ? "take-elements" : "take", under, source, arguments)
                 .thenAccept(reply -> {
                     List<Value> taken = ((Value.Values) reply).values();
                     put(items, ((Value.Number) taken.get(0)).number(), ((Value.Values) taken.get(1)).values());
@@ -179,9 +190,26 @@ final class Transfer {
         arguments.addAll(put.others);
         List<Item> items = put.items;
         CompletableFuture<?> unused = NodeScript.call(links.apply(target), "put", under, target, arguments)
-                .whenComplete((done, problem) -> {
-                    RuntimeException named = problem == null ? null : StepException.at(target, problem);
+                .whenComplete((full, problem) -> {
+                    if (full instanceof Value.Number flag) {
+                        traits.setFull(target, flag.number() == 1);
+                    }
+                    RuntimeException named = problem == null ? null : StepException.at(target, explained(problem));
                     items.forEach(item -> item.answered(named));
                 });
+    }
+
+    /** A target that cannot read the source's dumps gets the keys again, by elements. */
+    private Throwable explained(Throwable problem) {
+        if (StepException.of(problem).kind() != StepException.Kind.FORMAT) {
+            return problem;
+        }
+        traits.useElements(source);
+        return byElements
+                ? new StepException(
+                        StepException.Kind.REFUSED,
+                        "it cannot store a value of " + source + ", whose type or features cannot be copied by"
+                                + " elements: run the same server version on both")
+                : new StepException(StepException.Kind.AGAIN, "it has another DUMP format");
     }
 }

@@ -71,6 +71,11 @@ public final class Planner {
 
     /** Turns a request into parts. The request stays the caller's. */
     public Plan plan(RoutingTable table, CommandSpec spec, Request request) {
+        return plan(table, spec, request, Node.NONE);
+    }
+
+    /** The same for a replicated read that {@code failed} has left unanswered. Its keys go to another copy if one exists. */
+    public Plan plan(RoutingTable table, CommandSpec spec, Request request, Node failed) {
         if (spec.treatment() == Treatment.EVERY) {
             return new Plan(
                     everyNode(table).stream()
@@ -84,6 +89,15 @@ public final class Planner {
                 spec,
                 request,
                 isCopied(table, spec) || spec.kind() != CommandKind.READ ? KeyPolicy.Use.WRITE : KeyPolicy.Use.READ);
+        Membership membership = table.membership();
+        for (int i = 0; membership != null && !failed.isNone() && i < routes.size(); i++) {
+            if (routes.get(i).node().equals(failed)) {
+                routes.set(
+                        i,
+                        new Route.To(
+                                ReplicaPolicy.otherReader(membership, copy(request, keys.argument(i)), failed), null));
+            }
+        }
         if (spec.treatment() != Treatment.SPLIT) {
             requireTogether(table, spec, request, routes, rule);
         } else if (table.isCluster() ? !areInOneSlot(request) : !areAtOneNode(routes)) {
@@ -254,11 +268,21 @@ public final class Planner {
             throw new RefusedException(NO_OWNER);
         }
         Membership membership = table.membership();
-        if (membership != null && (membership.section().isRecovering() || membership.isBehind())) {
+        if (membership != null && (table.serving().isEmpty() || membership.isBehind())) {
             throw new RefusedException(
-                    "TRYAGAIN some keys have no in-sync copy that this router knows: nothing was done; see its log");
+                    "TRYAGAIN this router knows no node that is in sync: nothing was done; see its log");
         }
         return table.serving();
+    }
+
+    /** Like {@link #everyNode}, for a command that must reach every key. */
+    public static List<Node> nodesWithAllKeys(RoutingTable table) {
+        Membership membership = table.membership();
+        if (membership != null && membership.mayLackCopies()) {
+            throw new RefusedException("TRYAGAIN some keys may have no in-sync copy, and this command needs all keys:"
+                    + " nothing was done; see clockwise topology show");
+        }
+        return everyNode(table);
     }
 
     private void findKeys(CommandSpec spec, Request request) {

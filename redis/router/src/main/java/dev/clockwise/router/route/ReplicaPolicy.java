@@ -27,7 +27,7 @@ public final class ReplicaPolicy implements KeyPolicy {
 
     /** The primary of a key or a channel. All routers agree on it, because it follows from the document alone. */
     static Node primary(Membership membership, byte[] name) {
-        return SETS.get().load(membership, name).source().node();
+        return SETS.get().load(membership, name).meetingPoint().node();
     }
 
     @Override
@@ -58,19 +58,40 @@ public final class ReplicaPolicy implements KeyPolicy {
         ReplicaSet set = SETS.get().load(membership, key);
         Holder primary = set.primary();
         if (primary == null) {
-            return new Route.Refused(
-                    "TRYAGAIN no copy of this key is in sync: nothing was done; wait until clockwise recover has ended");
+            return new Route.Refused(noCopy(membership, set));
         }
         if (use != Use.READ) {
             return write(membership, set, primary);
         }
-        Holder reader = set.reader(membership);
+        Holder reader = set.reader(membership, Node.NONE);
         return reader != null
                 ? new Route.To(reader.node(), null)
                 : heldOrRefused(
                         membership,
                         down(membership, primary)
-                                + ", and no other in-sync copy of this key answers: nothing was sent; if its data is lost, run clockwise recover");
+                                + ", and no other in-sync copy of this key answers: nothing was sent; bring one of its nodes back");
+    }
+
+    private String noCopy(Membership membership, ReplicaSet set) {
+        Holder last = set.completeCopy();
+        boolean becomesMiss = options.lostKeys() == ReplicationOptions.LostKeys.MISS;
+        if (membership.isInLegacyRecovery()) {
+            return "TRYAGAIN no copy of this key is in sync: nothing was done; wait until clockwise recover has ended";
+        } else if ((last != null && last.takesWrites()) || (becomesMiss && set.bestCopy() != null)) {
+            return "TRYAGAIN the nodes of this key are being refilled: nothing was done";
+        } else if (becomesMiss) {
+            return "NODEDOWN all nodes of this key are down: nothing was sent; start one of them";
+        }
+        return last == null
+                ? "NODEDOWN the last in-sync copy of this key was lost in a restart or flush: nothing was sent; run clockwise recover"
+                : "NODEDOWN " + last + " has the last in-sync copy of this key, and is down: nothing was sent;"
+                        + " bring it back; if its data is lost, run clockwise recover";
+    }
+
+    /** Returns another in-sync copy for a read that a node has left unanswered, or that node if there is none. */
+    static Node otherReader(Membership membership, byte[] key, Node failed) {
+        Holder other = SETS.get().load(membership, key).reader(membership, failed);
+        return other == null ? failed : other.node();
     }
 
     private Route write(Membership membership, ReplicaSet set, Holder primary) {

@@ -15,6 +15,7 @@ import dev.clockwise.router.hot.KeySamples;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Memory;
 import dev.clockwise.router.replication.ReplicationMeter;
+import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
@@ -240,7 +241,8 @@ class CommandExecutorTest {
                                     Admission.OPEN,
                                     new SharedParts(
                                             LearnedCommands.learning(loop),
-                                            new Scripts(loop, loop.table()),
+                                            new Scripts(loop, loop.table(), new ScriptCatalog()),
+                                            new ScriptCatalog(),
                                             new Clients(),
                                             fleet.router().fleet().waits(),
                                             new ReplicationMeter(),

@@ -106,6 +106,27 @@ class FenceTest {
                 direct.ask("GET " + Fence.KEY).lines().skip(1).findFirst().orElse(""));
     }
 
+    @Test
+    void aRouterThatCannotParseTheFencedVersionStaysOutWhenTheFenceIsLost() throws Exception {
+        try (StoreSource source = source();
+                Router router = Router.connect(source)) {
+            assertThat(set(router)).isEqualTo(OK);
+            Files.writeString(folder.resolve("topology.yaml"), "clockwise: 1\nversion: 4\nfieldOfALaterRelease: 1\n");
+            put(direct, Fence.text(4, "any"));
+            direct.ask("CLIENT KILL TYPE normal");
+            await().until(() -> set(router).contains("fenced at version 4"));
+
+            direct.ask("FLUSHALL");
+            direct.ask("CONFIG RESETSTAT");
+
+            await().until(() -> direct.ask("INFO commandstats").matches("(?s).*getrange:calls=([2-9]|\\d\\d).*"));
+            assertThat(set(router)).contains("fenced at version 4");
+            assertThat(direct.ask("EXISTS k")).isEqualTo(":0\r\n");
+            write(4);
+            await().until(() -> set(router).equals(OK));
+        }
+    }
+
     private Revision at(long version) {
         return Revision.of(version, Topology.of(TestFleet.node('a', node.port())));
     }

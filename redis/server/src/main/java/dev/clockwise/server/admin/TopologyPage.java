@@ -70,6 +70,7 @@ final class TopologyPage implements Page {
                         .number("minInSync", options.quorum(section.tolerated() + 1))
                         .text("reads", options.reads().name().toLowerCase(Locale.ROOT))
                         .number("largestKey", options.largestKey())
+                        .text("lostKeys", options.lostKeys().name().toLowerCase(Locale.ROOT))
                         .number("unavailableShare", cluster.unavailable().share(table, states))
                         .text("problem", cluster.router().replication().problem()));
     }

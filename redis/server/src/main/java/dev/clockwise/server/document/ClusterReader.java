@@ -48,7 +48,8 @@ final class ClusterReader {
             "nodes");
     static final List<String> LIMITS_FIELDS =
             List.of("clients", "request", "output", "unread", "rate", "idle", "handshake", "frame");
-    static final List<String> REPLICATION_FIELDS = List.of("acknowledge", "minInSync", "reads", "largestKey");
+    static final List<String> REPLICATION_FIELDS =
+            List.of("acknowledge", "minInSync", "reads", "largestKey", "lostKeys");
 
     private static final String LISTEN = "127.0.0.1:7379";
     private static final Duration SHORT = Duration.ofMillis(10);
@@ -145,7 +146,8 @@ final class ClusterReader {
                 section.choice("acknowledge", standard.acknowledge()),
                 section.count("minInSync", standard.minInSync(), 1, Topology.MAX_REPLICAS),
                 section.choice("reads", standard.reads()),
-                (int) section.size("largestKey", standard.largestKey(), 1 << 10, 512L << 20));
+                (int) section.size("largestKey", standard.largestKey(), 1 << 10, 512L << 20),
+                section.choice("lostKeys", standard.lostKeys()));
     }
 
     private static HotKeyOptions hotKeys(Section cluster) {

@@ -1,0 +1,47 @@
+package dev.clockwise.topology.document;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * A failover that may have left some preference lists without an in-sync node. The keys of such a list are unavailable,
+ * whatever state its nodes reach later, until one of those nodes is marked as in sync in this record. Immutable.
+ *
+ * @param since the version that published the failover
+ * @param members all nodes that were not in sync in that version, with the incarnations that they had. Those that failed in
+ *     that version are the <em>last holders</em>: they have every acknowledged write of the affected keys
+ */
+public record Outage(long since, List<Member> members) {
+    /** Sorts the members by id. */
+    public Outage {
+        members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
+    }
+
+    /** Returns the entry of a node, if the node was not in sync when the outage began. */
+    public Optional<Member> member(String id) {
+        return members.stream().filter(each -> each.id().equals(id)).findFirst();
+    }
+
+    /** Returns the entries of the nodes whose affected keys have not been restored. */
+    public List<Member> unresolved() {
+        return members.stream().filter(each -> !each.isInSync()).toList();
+    }
+
+    /** Returns whether an entry of this outage is a last holder whose keys have not been restored. */
+    public boolean isLastHolder(Member entry) {
+        return !entry.isInSync() && entry.since() == since;
+    }
+
+    /** Returns whether a node, as the document has it now, is a last holder that has kept its data. */
+    public boolean hasCompleteCopy(Member current) {
+        return member(current.id())
+                .filter(entry -> isLastHolder(entry) && entry.incarnation().equals(current.incarnation()))
+                .isPresent();
+    }
+
+    Outage map(UnaryOperator<Member> change) {
+        return new Outage(since, members.stream().map(change).toList());
+    }
+}

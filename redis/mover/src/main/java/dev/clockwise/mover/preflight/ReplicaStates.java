@@ -1,0 +1,88 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.KeyShares;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.text.Wording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Judges a move by the nodes that are not in sync. The pre-flight and the mover apply the same rules. Stateless. */
+public final class ReplicaStates {
+    private static final String NAME = "not-in-sync";
+
+    private ReplicaStates() {}
+
+    /** Returns what stands against a move from a topology with this section to another. */
+    public static List<Finding> check(Topology before, Replication section, Topology after) {
+        List<Node> active = after.nodes().stream().filter(Node::isActive).toList();
+        Set<String> absentServers = servers(before, section.notInSync().stream());
+        List<Member> all =
+                active.stream().map(node -> Member.inSync(node.id(), "any", 0)).toList();
+        List<Member> staying = all.stream()
+                .filter(member -> absentServers.containsAll(servers(after, Stream.of(member))))
+                .toList();
+        List<Finding> findings = new ArrayList<>();
+        if (section.mayLackCopies(before)) {
+            findings.add(unavailableKeys(before, section, servers(after, all.stream())));
+        }
+        String stays = "node " + names(staying.stream()) + " is not in sync";
+        if (!staying.isEmpty() && Replication.of(after, after.replicas(), all).mayHoldAllCopies(after, staying)) {
+            findings.add(new Finding(
+                    Finding.Level.REFUSED,
+                    NAME,
+                    stays + ", so some keys could have no in-sync copy after the move: wait for its return, or remove"
+                            + " or replace it in the same move"));
+        } else if (!staying.isEmpty()) {
+            findings.add(new Finding(
+                    Finding.Level.WARNING,
+                    NAME,
+                    stays + " and takes no part: it gets a full refill when it is back, after the move"));
+        }
+        return findings;
+    }
+
+    /** A move may give up the keys of an outage only by discarding every server that had their last copy. */
+    private static Finding unavailableKeys(Topology before, Replication section, Set<String> serversAfter) {
+        List<Member> lastHolders = section.outages().stream()
+                .flatMap(outage -> outage.members().stream().filter(outage::isLastHolder))
+                .toList();
+        if (lastHolders.isEmpty()) {
+            return new Finding(Finding.Level.REFUSED, NAME, "a recovery has not ended: run clockwise recover first");
+        }
+        double share = KeyShares.count(
+                Placement.of(before),
+                section.replicas(),
+                ids -> section.outageOf(ids).isPresent());
+        String problem = "about " + Wording.percent(share) + " of the keys have no in-sync copy, because node "
+                + names(lastHolders.stream()) + " had the last one";
+        return servers(before, lastHolders.stream()).stream().anyMatch(serversAfter::contains)
+                ? new Finding(
+                        Finding.Level.REFUSED,
+                        NAME,
+                        problem + ": bring it back, remove or replace it in this move, or run clockwise recover first")
+                : new Finding(
+                        Finding.Level.RISK,
+                        NAME,
+                        problem + ", and this move loses them or goes back to an older copy: bring that node back, or"
+                                + " accept the loss with --force");
+    }
+
+    private static Set<String> servers(Topology topology, Stream<Member> members) {
+        return members.flatMap(member -> topology.node(member.id()).stream())
+                .map(MovingKeys::server)
+                .collect(Collectors.toSet());
+    }
+
+    private static String names(Stream<Member> members) {
+        return Wording.list(
+                members.map(member -> Wording.quoted(member.id())).distinct().toList(), 3);
+    }
+}

@@ -1,0 +1,213 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Member.State;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Availability is decided for each preference list, however many nodes are down. */
+class AvailabilityTest {
+    private static final int KEYS = 300;
+    private static final String NIL = "$-1\r\n";
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void aLostZoneCostsNoCommandAndRejoinsEmpty() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "old");
+            fleet.kill("a");
+            fleet.kill("d");
+            fleet.awaitState("a", State.OUT_OF_SYNC);
+            fleet.awaitState("d", State.OUT_OF_SYNC);
+
+            fleet.fill(KEYS, "new");
+            assertThat(client.ask("KEYS k*")).startsWith("*" + KEYS + "\r\n");
+            assertThat(fleet.router.router().replication().problem()).isNull();
+            assertThat(fleet.router.revision().replication().orElseThrow().outages())
+                    .isEmpty();
+
+            fleet.start("d");
+            fleet.awaitState("d", State.IN_SYNC);
+            fleet.start("a");
+            fleet.awaitCalm();
+            fleet.assertPlaced(KEYS, "new");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void onlyKeysWithoutACopyFailAndTheyReturnWithTheirLastHolder() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "old");
+            fleet.kill("a");
+            fleet.awaitState("a", State.OUT_OF_SYNC);
+            fleet.fill(KEYS, "new");
+            fleet.server("b").signal("STOP");
+            try {
+                fleet.awaitState("b", State.OUT_OF_SYNC);
+                fleet.start("a");
+                fleet.awaitState("a", State.IN_SYNC);
+
+                for (int i = 0; i < KEYS; i++) {
+                    String reply = client.ask("GETSET k" + i + " new" + i);
+                    if (Set.of("a", "b").containsAll(fleet.holders("k" + i))) {
+                        assertThat(reply).startsWith("-NODEDOWN node \"b\"").contains("last in-sync copy");
+                    } else {
+                        assertThat(reply).isEqualTo(bulk("new" + i));
+                    }
+                }
+                assertThat(client.ask("INFO server")).startsWith("$");
+                assertThat(client.ask("KEYS *")).startsWith("-TRYAGAIN");
+            } finally {
+                fleet.server("b").signal("CONT");
+            }
+
+            fleet.awaitCalm();
+            fleet.assertPlaced(KEYS, "new");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void keysWithALiveCopyAreWrittenAfterMostNodesHaveCrashed() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
+                TestClient client = fleet.router.talk()) {
+            String key = fleet.keyAt("k", "a", "c");
+            client.ask("SET " + key + " 1");
+            List<String> dead = List.of("a", "b", "d", "e");
+            dead.forEach(fleet::kill);
+            dead.forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
+
+            assertThat(client.ask("INCR " + key)).isEqualTo(":2\r\n");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aRouterThatHearsOnlyAMinorityFailsNobodyOver() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
+            long version = fleet.router.revision().version();
+            fleet.server("a").signal("STOP");
+            fleet.server("b").signal("STOP");
+            try {
+                await(() -> String.valueOf(fleet.router.router().replication().problem())
+                        .contains("reaches 1 of 3 in-sync nodes"));
+                assertThat(fleet.router.revision().version()).isEqualTo(version);
+            } finally {
+                fleet.server("a").signal("CONT");
+                fleet.server("b").signal("CONT");
+            }
+        }
+    }
+
+    /** A router of release 1.0 polls like any other, and reports nothing. */
+    @Test
+    @Tag("long")
+    void aFailoverThatMakesKeysUnavailableWaitsForTheLastOldRouter() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
+            try (TestClient oldRouter = fleet.server("c").connect()) {
+                oldRouter.ask("CLIENT SETNAME old/0123abcd,version:1");
+                fleet.kill("a");
+                fleet.awaitState("a", State.OUT_OF_SYNC);
+                fleet.kill("b");
+
+                await(() -> oldRouter.ask("PING").startsWith("+")
+                        && String.valueOf(fleet.router.router().replication().problem())
+                                .contains("router old/0123abcd, which is of an older release"));
+                assertThat(fleet.member("b").isInSync()).isTrue();
+            }
+            fleet.awaitState("b", State.OUT_OF_SYNC);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void inACacheLostKeysBecomeMissesAndNoOldValueReturns(@TempDir Path disk) throws Exception {
+        try (ReplicatedFleet fleet =
+                        ReplicatedFleet.of(folder, 4, 2, ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS));
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "old");
+            fleet.snapshot("a", disk);
+            fleet.fill(KEYS, "new");
+            String lost = fleet.keyAt("k", "a", "b");
+            List.of("a", "b").forEach(fleet::kill);
+            List.of("a", "b").forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
+            assertThat(client.ask("GET " + lost)).startsWith("-NODEDOWN");
+
+            fleet.start("a", "--dir", disk.toString());
+            await(() -> !client.ask("GET " + lost).startsWith("-"));
+
+            for (int i = 0; i < KEYS; i++) {
+                boolean isLost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
+                assertThat(client.ask("GET k" + i)).isEqualTo(isLost ? NIL : bulk("new" + i));
+            }
+            fleet.fill(KEYS, "later");
+            fleet.start("b");
+            fleet.awaitCalm();
+            fleet.assertPlaced(KEYS, "later");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aCacheWhoseServersHaveAllRestartedServesAgainByItself() throws Exception {
+        try (ReplicatedFleet fleet =
+                ReplicatedFleet.of(folder, 3, 2, ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS))) {
+            List<String> ids = List.of("a", "b", "c");
+            List<Member> before = ids.stream().map(fleet::member).toList();
+            ids.forEach(fleet::kill);
+            for (String id : ids) {
+                fleet.start(id);
+            }
+
+            await(() -> ids.stream().map(fleet::member).noneMatch(before::contains));
+            fleet.awaitCalm();
+            fleet.fill(KEYS, "v");
+            fleet.assertPlaced(KEYS, "v");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void readsAtAHungPrimaryAreAnsweredByAReplicaUnlessTheirCostIsUnbounded() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TestClient single = fleet.router.talk();
+                TestClient split = fleet.router.talk();
+                TestClient costly = fleet.router.talk()) {
+            String key = fleet.keyAt("k", "a", "b");
+            String other = fleet.keyAt("k", "c");
+            single.ask("MSET " + key + " 1 " + other + " 2");
+            fleet.server("a").signal("STOP");
+            try {
+                costly.send("LCS", key, key);
+                single.send("GET", key);
+                single.send("STRLEN", key);
+                split.send("MGET", other, key);
+
+                assertThat(new String(single.read(), ISO_8859_1)).isEqualTo(bulk("1"));
+                assertThat(new String(single.read(), ISO_8859_1)).isEqualTo(":1\r\n");
+                assertThat(new String(split.read(), ISO_8859_1)).isEqualTo("*2\r\n" + bulk("2") + bulk("1"));
+                assertThat(new String(costly.read(), ISO_8859_1)).startsWith("-");
+                assertThat(fleet.at("b", "INFO commandstats")).doesNotContain("cmdstat_lcs");
+            } finally {
+                fleet.server("a").signal("CONT");
+            }
+        }
+    }
+}

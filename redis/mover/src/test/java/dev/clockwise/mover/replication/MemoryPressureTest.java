@@ -1,0 +1,162 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.ask;
+import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Member.State;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Servers at their {@code maxmemory}: those that evict stay in service, and those that do not stop growing. */
+class MemoryPressureTest {
+    private static final String STATE = "clockwise:replication";
+    private static final String OK = "+OK\r\n";
+    private static final String PADDING = "x".repeat(1000);
+    private static final int PIPELINE = 50;
+
+    @TempDir
+    Path folder;
+
+    private static long info(ReplicatedFleet fleet, String id, String field) throws IOException {
+        return Long.parseLong(fleet.at(id, "INFO").replaceFirst("(?s).*\n" + field + ":(\\d+).*", "$1"));
+    }
+
+    /** Makes a server evict one key, so that its counters show eviction. */
+    private static void evictOnce(ReplicatedFleet fleet, String id) throws IOException {
+        for (String line : List.of(
+                "SET victim v EX 100",
+                "CONFIG SET maxmemory-policy volatile-random",
+                "CONFIG SET maxmemory 1",
+                "CONFIG SET maxmemory 0")) {
+            fleet.at(id, line);
+        }
+        assertThat(info(fleet, id, "evicted_keys")).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"allkeys-random", "allkeys-lru"})
+    @Tag("long")
+    void aCacheWithFastTurnoverStaysInSyncAndReturnsNoOverwrittenValue(String policy) throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            List<Member> members =
+                    fleet.router.revision().replication().orElseThrow().members();
+            fleet.atAll("CONFIG SET maxmemory-policy " + policy);
+            fleet.atAll("CONFIG SET maxmemory 3mb");
+            Map<String, String> latest = new HashMap<>();
+            Random random = new Random(1);
+            for (int round = 0; round < 800; round++) {
+                for (int i = 0; i < PIPELINE; i++) {
+                    String key = "k" + random.nextInt(10_000);
+                    latest.put(key, round + "-" + i + PADDING);
+                    client.send("SET", key, round + "-" + i + PADDING);
+                }
+                for (int i = 0; i < PIPELINE; i++) {
+                    assertThat(new String(client.read(), ISO_8859_1)).isEqualTo(OK);
+                }
+            }
+            assertThat(info(fleet, "a", "evicted_keys")).isGreaterThan(10_000);
+            assertThat(fleet.router.revision().replication().orElseThrow().members())
+                    .isEqualTo(members);
+
+            fleet.kill("a");
+            for (Map.Entry<String, String> entry : latest.entrySet()) {
+                assertThat(client.ask("GET " + entry.getKey())).isIn("$-1\r\n", bulk(entry.getValue()));
+            }
+        }
+    }
+
+    @Test
+    void evictedStateIsRestoredWithoutAFailoverButAFlushStillEndsTheIncarnation() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2)) {
+            Member before = fleet.member("a");
+            long version = fleet.router.revision().version();
+            evictOnce(fleet, "a");
+            for (String suffix : List.of("", ":floors", ":guards", "")) {
+                fleet.fill(20, "old");
+                assertThat(fleet.at("a", "DEL " + STATE + suffix)).isEqualTo(":1\r\n");
+                fleet.fill(20, "new");
+            }
+            assertThat(fleet.router.revision().version())
+                    .as("a backup needs no new version")
+                    .isEqualTo(version);
+
+            fleet.at("a", "DEL " + STATE + " " + STATE + ":floors");
+            fleet.fill(20, "newer");
+            fleet.assertPlaced(20, "newer");
+            assertThat(fleet.router.revision().version()).isGreaterThan(version);
+            assertThat(fleet.member("a")).isEqualTo(before);
+
+            fleet.at("a", "FLUSHALL");
+            await(() -> !fleet.member("a").incarnation().equals(before.incarnation()));
+            fleet.awaitCalm();
+            fleet.assertPlaced(20, "newer");
+
+            Member afterFlush = fleet.member("a");
+            fleet.at("a", "DEL " + STATE + " " + STATE + ":floors");
+            fleet.fill(20, "newest");
+            assertThat(fleet.member("a")).as("an earlier flush does not count").isEqualTo(afterFlush);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET|%k|%v", "EVAL|return redis.call('SET', KEYS[1], ARGV[1])|1|%k|%v"})
+    void writesThatWouldGrowAFullReplicaAreRefusedUntilItHasRoom(String write) throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
+                TestClient client = fleet.router.talk()) {
+            String prefix = "{" + fleet.keyAt("t", "a", "b") + "}";
+            fleet.at("b", "CONFIG SET maxmemory 3mb");
+            String reply = OK;
+            int keys = 0;
+            for (; reply.equals(OK) && keys < 1000; keys++) {
+                reply = ask(
+                        client,
+                        write.replace("%k", prefix + keys)
+                                .replace("%v", PADDING.repeat(10))
+                                .split("\\|", -1));
+            }
+
+            assertThat(reply).startsWith("-").contains("OOM command not allowed", "replica");
+            assertThat(info(fleet, "b", "used_memory")).isLessThan(3_500_000);
+            assertThat(fleet.at("a", "EXISTS " + prefix + (keys - 1))).isEqualTo(":0\r\n");
+            for (int i = 0; i < keys - 1; i++) {
+                assertThat(client.ask("DEL " + prefix + i)).isEqualTo(":1\r\n");
+            }
+            await(() -> client.ask("SET " + prefix + " v").equals(OK));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aRefillStopsAtANodeThatIsTooSmallAndGoesOnWhenItHasRoom() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
+                TopologySource source = TopologySource.open(fleet.router.file())) {
+            fleet.fill(1500, PADDING.repeat(10));
+            fleet.kill("b");
+            fleet.awaitState("b", State.OUT_OF_SYNC);
+            fleet.start("b", "--maxmemory", "3mb");
+
+            await(() ->
+                    source.history().stream().anyMatch(entry -> entry.command().contains("far above its maxmemory")));
+            assertThat(info(fleet, "b", "used_memory")).isLessThan(8_000_000);
+            fleet.at("b", "CONFIG SET maxmemory 0");
+            fleet.awaitCalm();
+            fleet.assertPlaced(1500, PADDING.repeat(10));
+        }
+    }
+}

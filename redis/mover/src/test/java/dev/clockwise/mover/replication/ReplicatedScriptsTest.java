@@ -1,0 +1,196 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.ask;
+import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.router.Router;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scripts replicate every key that they write, and behave for clients as they do at a server. */
+@Tag("every-redis")
+class ReplicatedScriptsTest {
+    private static final String ENQUEUE = """
+            local rcall = redis.call
+            local id = rcall('INCR', KEYS[1])
+            rcall('HSET', ARGV[1] .. id, 'data', ARGV[2])
+            return id""";
+
+    private static ReplicatedFleet fleet;
+    private static RedisServer alone;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        fleet = ReplicatedFleet.of(folder, 3, 2);
+        alone = RedisServer.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        fleet.close();
+        alone.close();
+    }
+
+    private static String atReplica(String key, String line) throws IOException {
+        return fleet.at(fleet.holders(key).get(1), line);
+    }
+
+    private static String sha(String reply) {
+        return reply.lines().toList().get(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "return nil",
+                "return false",
+                "redis.setresp(3) return false",
+                "redis.setresp(3) return nil",
+                "redis.setresp(3) return redis.call('HGETALL', '{s}hash')",
+                "return {1, 'two', {3, false}, nil, 5}",
+                "return {#KEYS, #ARGV, ARGV[#ARGV], select('#', ...)}",
+                "return redis.status_reply('FINE')",
+                "return redis.error_reply('MINE own error')",
+                "return {1, redis.error_reply('MINE nested')}",
+                "return 3.9 -- no line end",
+                "return 'return' .. [[\nreturn]] .. \"\\\" return\" --[==[ return\n]==]",
+                "\n\nredis.call('INCR', '{s}hash')\nreturn 1",
+                "\n\nreturn redis.call('INCR', '{s}hash')",
+                "local call = redis.call\r\nlocal function f()\r\nreturn call('INCR', '{s}hash')\r\nend\r\nreturn {f()}",
+                "return redis.pcall('INCR', '{s}hash')",
+                "return {pcall(redis.call, 'INCR', '{s}hash')}",
+                "\nredis.call('NOSUCH')",
+                "\nredis.call()",
+                "\nerror('mine')",
+                "\nerror({err = 'MINE thrown'})",
+                "\nlocal t = nil\nreturn t.field",
+                "\nreturn unknownGlobal",
+                "\nreturn (",
+                "if true then"
+            })
+    void repliesAndErrorsAreThoseOfAServer(String body) throws IOException {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0) || !body.contains("..."), "6.2 has no varargs in scripts");
+        for (String protocol : List.of("2", "3")) {
+            for (String script : List.of(body, "redis.call('SET', '{s}undeclared', 'v') " + body)) {
+                try (TestClient routed = fleet.router.talk();
+                        TestClient direct = alone.connect()) {
+                    List<List<String>> replies = new ArrayList<>();
+                    for (TestClient client : List.of(routed, direct)) {
+                        client.ask("HELLO " + protocol);
+                        client.ask("HSET {s}hash f v");
+                        String loaded = ask(client, "SCRIPT", "LOAD", script);
+                        List<String> own =
+                                new ArrayList<>(List.of(loaded, ask(client, "EVAL", script, "1", "{s}", "x")));
+                        if (!loaded.startsWith("-")) {
+                            own.add(ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x"));
+                            client.ask("MULTI");
+                            ask(client, "EVAL", script, "1", "{s}", "x");
+                            ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x");
+                            own.add(client.ask("EXEC"));
+                        }
+                        replies.add(own);
+                    }
+                    assertThat(replies.get(0))
+                            .as("RESP%s: %s", protocol, script)
+                            .isEqualTo(replies.get(1));
+                }
+            }
+        }
+    }
+
+    @Test
+    void undeclaredWritesAndDeletesAreAtTheReplicaWhenTheScriptIsAnswered() throws IOException {
+        try (TestClient client = fleet.router.talk()) {
+            assertThat(ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "one"))
+                    .isEqualTo(":1\r\n");
+            assertThat(atReplica("{q}", "HGET {q}job1 data")).isEqualTo(bulk("one"));
+
+            client.ask("MULTI");
+            ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "two");
+            assertThat(client.ask("EXEC")).isEqualTo("*1\r\n:2\r\n");
+            assertThat(atReplica("{q}", "HGET {q}job2 data")).isEqualTo(bulk("two"));
+
+            String failing =
+                    "redis.call('DEL', '{q}none', '{q}job1') redis.pcall('RENAME', '{q}job2', '{q}\\0\\255,;') error('late')";
+            assertThat(ask(client, "EVAL", failing, "1", "{q}id"))
+                    .startsWith("-ERR")
+                    .contains("late");
+            assertThat(atReplica("{q}", "EXISTS {q}job1 {q}job2")).isEqualTo(":0\r\n");
+            assertThat(atReplica("{q}", "KEYS {q}*,;")).startsWith("*1\r\n");
+        }
+    }
+
+    @Test
+    void aScriptThatAnotherRouterHasLoadedIsFoundAndReplicated() throws Exception {
+        try (TestClient client = fleet.router.talk();
+                TopologySource source = TopologySource.open(fleet.router.file());
+                Router other = Router.connect(source)) {
+            String sha = other.send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
+                    .join()
+                    .toString();
+
+            assertThat(client.ask("SCRIPT EXISTS " + sha + " " + "1".repeat(40)))
+                    .isEqualTo("*2\r\n:1\r\n:0\r\n");
+            assertThat(client.ask("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
+            assertThat(atReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
+
+            client.ask("SCRIPT FLUSH");
+            assertThat(client.ask("EVALSHA " + sha + " 1 {o}id {o}job data")).startsWith("-NOSCRIPT");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aScriptThatOnlyTheServersKnowIsAskedForAndThenRunsUnwrapped() throws Exception {
+        String script = "return #ARGV";
+        String sha;
+        try (TestClient direct = fleet.server(fleet.holders("k").get(0)).connect()) {
+            sha = sha(ask(direct, "SCRIPT", "LOAD", script));
+        }
+        try (TestClient client = fleet.router.talk()) {
+            assertThat(client.ask("EVALSHA " + sha + " 1 k x")).startsWith("-NOSCRIPT");
+            await(() -> client.ask("EVALSHA " + sha + " 1 k x").equals(":1\r\n"));
+        }
+    }
+
+    @Test
+    void aScriptThatWasLoadedBeforeReplicationBeganIsReplicated(@TempDir Path folder) throws Exception {
+        try (ReplicatedFleet later = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT);
+                TestClient client = later.router.talk()) {
+            String sha = sha(ask(client, "SCRIPT", "LOAD", ENQUEUE));
+            later.move(topology -> topology.withReplicas(2));
+
+            assertThat(client.ask("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
+            assertThat(later.at(later.holders("{q}").get(1), "HGET {q}job1 data"))
+                    .isEqualTo(bulk("data"));
+        }
+    }
+
+    @Test
+    void aShebangKeepsItsFlags() throws IOException {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        String script = "#!lua flags=no-writes\n\nreturn redis.call('SET', KEYS[1], 'v')";
+        try (TestClient routed = fleet.router.talk();
+                TestClient direct = alone.connect()) {
+            assertThat(ask(routed, "EVAL", script, "1", "k"))
+                    .startsWith("-")
+                    .isEqualTo(ask(direct, "EVAL", script, "1", "k"));
+        }
+    }
+}

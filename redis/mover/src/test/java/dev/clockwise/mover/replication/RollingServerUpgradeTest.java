@@ -1,0 +1,128 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.ReplicatedFleet.ask;
+import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.local.RedisBinary;
+import dev.clockwise.testkit.OtherServers;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Member.State;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Servers whose {@code DUMP} formats differ are replicas of each other. */
+@Tag("long")
+class RollingServerUpgradeTest {
+    private static final List<String> IDS = List.of("a", "b", "c");
+
+    /** Each pair is a write and the read that shows its result. {@code %} stands for a counter. */
+    private static final List<List<String>> TRAFFIC = List.of(
+            List.of("RPUSH list% x y", "LRANGE list% 0 -1"),
+            List.of("SADD set% 7", "SMEMBERS set%"),
+            List.of("ZADD zset% 1.5 m -inf n", "ZRANGEBYSCORE zset% -inf 1.5"),
+            List.of("HINCRBY hash% f 1", "HGETALL hash%"),
+            List.of("EXPIRE hash% 9000", "HGETALL hash%"),
+            List.of("XADD stream% * f v", "XRANGE stream% - +"));
+
+    @TempDir
+    Path folder;
+
+    private static void assertCopiesAgree(ReplicatedFleet fleet, String read) throws IOException {
+        List<String> holders = fleet.holders(read.split(" ", -1)[1]);
+        assertThat(fleet.at(holders.get(1), read))
+                .as(read)
+                .doesNotStartWith("*0")
+                .doesNotStartWith("-")
+                .isEqualTo(fleet.at(holders.get(0), read));
+    }
+
+    private static void writeAll(TestClient client) throws IOException {
+        for (int i = 0; i < 10; i++) {
+            for (List<String> each : TRAFFIC) {
+                assertThat(client.ask(each.get(0).replace("%", "" + i))).doesNotStartWith("-");
+            }
+        }
+    }
+
+    private static void upgrade(ReplicatedFleet fleet, String id, RedisBinary binary, TestClient client)
+            throws Exception {
+        fleet.kill(id);
+        fleet.awaitState(id, State.OUT_OF_SYNC);
+        fleet.start(id, binary);
+        do {
+            writeAll(client);
+        } while (!fleet.member(id).isInSync());
+        writeAll(client);
+    }
+
+    @Test
+    void nodesGoOneByOneToRedis8AndOnToValkeyUnderTraffic() throws Exception {
+        List<RedisBinary> upgrades = List.of(OtherServers.redis8(), OtherServers.valkey());
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            for (String line : List.of(
+                    "XADD jobs 1-1 f a",
+                    "XADD jobs 2-1 f b",
+                    "XADD jobs 10-1 f c",
+                    "XGROUP CREATE jobs g 0",
+                    "XREADGROUP GROUP g worker COUNT 2 STREAMS jobs >",
+                    "XDEL jobs 2-1",
+                    "RPUSH long" + " x".repeat(9000))) {
+                assertThat(client.ask(line)).doesNotStartWith("-");
+            }
+            String pending = client.ask("XPENDING jobs g");
+            for (RedisBinary binary : upgrades) {
+                for (String id : IDS) {
+                    upgrade(fleet, id, binary, client);
+                    for (int i = 0; i < 10; i++) {
+                        for (List<String> each : TRAFFIC) {
+                            assertCopiesAgree(fleet, each.get(1).replace("%", "" + i));
+                        }
+                        assertThat(fleet.at(fleet.holders("hash" + i).get(1), "TTL hash" + i))
+                                .matches(":[1-9]\\d{3}\r\n");
+                    }
+                    for (String read : List.of("XPENDING jobs g", "XRANGE jobs - +", "LRANGE long 0 -1")) {
+                        assertCopiesAgree(fleet, read);
+                    }
+                }
+            }
+
+            assertThat(client.ask("XPENDING jobs g")).isEqualTo(pending);
+            assertThat(client.ask("XREADGROUP GROUP g worker STREAMS jobs >"))
+                    .contains("10-1")
+                    .doesNotContain("2-1");
+            assertThat(client.ask("LLEN long")).isEqualTo(":9000\r\n");
+        }
+    }
+
+    @Test
+    void aValueThatTheOlderReplicaCannotHoldGetsAClearErrorAndAMoveStillWorks() throws Exception {
+        RedisBinary redis8 = OtherServers.redis8();
+        assumeTrue(!RedisServer.version().isAtLeast(7, 4), "the usual server must lack the expiry of fields");
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            upgrade(fleet, "a", redis8, client);
+            String key = fleet.keyAt("h", "a", "b");
+            client.ask("HSET " + key + " f old");
+
+            assertThat(ask(client, "EVAL", "return redis.call('HEXPIRE', KEYS[1], 100, 'FIELDS', 1, 'f')", "1", key))
+                    .startsWith("-OUTCOMEUNKNOWN")
+                    .contains("node \"b\"", "cannot store a value that needs HPEXPIRE");
+            assertThat(fleet.at("b", "HGET " + key + " f")).isEqualTo(bulk("old"));
+
+            assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");
+            fleet.move(topology -> topology.withReplicas(3));
+            assertThat(Stream.of("list0", "list1", "list2", "list3"))
+                    .allSatisfy(
+                            list -> assertThat(fleet.at("c", "LLEN " + list)).isEqualTo(client.ask("LLEN " + list)));
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.clockwise.router.fleet;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Counts shares of the key space by preference list, on 100,000 generated keys. Stateless.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public final class KeyShares {
+    /** The number of generated keys. */
+    public static final int SAMPLE = 100_000;
+
+    private KeyShares() {}
+
+    /** Returns the share of the keys whose preference list, given as node ids, satisfies a condition. */
+    public static double count(Placement placement, int replicas, Predicate<List<String>> condition) {
+        return count(byList(placement, replicas), condition);
+    }
+
+    /** The same for the result of {@link #byList}. */
+    public static double count(Map<List<String>, Integer> lists, Predicate<List<String>> condition) {
+        return lists.entrySet().stream()
+                        .filter(list -> condition.test(list.getKey()))
+                        .mapToDouble(Map.Entry::getValue)
+                        .sum()
+                / SAMPLE;
+    }
+
+    /** Returns the number of generated keys for each preference list. */
+    public static Map<List<String>, Integer> byList(Placement placement, int replicas) {
+        Map<List<String>, Integer> lists = new HashMap<>();
+        Node[] holders = new Node[replicas];
+        for (int i = 0; i < SAMPLE; i++) {
+            byte[] key = ("key:" + i).getBytes(StandardCharsets.US_ASCII);
+            int copies = placement.owners(key, 0, key.length, holders);
+            lists.merge(Arrays.stream(holders, 0, copies).map(Node::id).toList(), 1, Integer::sum);
+        }
+        return lists;
+    }
+}

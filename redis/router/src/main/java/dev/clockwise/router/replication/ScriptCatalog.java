@@ -1,0 +1,112 @@
+package dev.clockwise.router.replication;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Maps the SHAs of clients' scripts to their wrapped forms. It forgets the least recently used first. Thread-safe. */
+public final class ScriptCatalog {
+    private static final Logger LOG = LoggerFactory.getLogger(ScriptCatalog.class);
+    private static final int MAX_SCRIPTS = 2048;
+    private static final long MAX_BYTES = 8 << 20;
+    private static final long LOOKUP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** For this long an unknown SHA gets NOSCRIPT, which makes client libraries send the script's text. */
+    private static final long NOSCRIPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final String NO_SUCH_SHA = "0".repeat(40);
+
+    /**
+     * A wrapped script.
+     *
+     * @param clientSha the SHA of the client's text
+     * @param sha the SHA of the wrapped text
+     * @param text the wrapped text; empty if only another router has seen the script
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Wrapped(String clientSha, String sha, byte[] text) {}
+
+    /** A SHA whose script no router knows. Times are in nanoseconds. */
+    private static final class Miss {
+        final long firstSeenAt;
+        long lookedUpAt;
+        boolean logged;
+
+        Miss(long now) {
+            firstSeenAt = now;
+        }
+    }
+
+    private final Map<String, Wrapped> scripts = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Miss> misses = new LinkedHashMap<>();
+    private long bytes;
+
+    /** Returns the wrapped form of a script, and remembers it. */
+    public Wrapped wrap(byte[] script) {
+        String clientSha = LuaSource.sha1(script);
+        Wrapped wrapped = find(clientSha);
+        if (wrapped == null || wrapped.text().length == 0) {
+            byte[] text = ScriptWrapper.wrap(script, clientSha);
+            wrapped = new Wrapped(clientSha, LuaSource.sha1(text), text);
+            add(wrapped);
+        }
+        return wrapped;
+    }
+
+    private synchronized @Nullable Wrapped find(String clientSha) {
+        return scripts.get(clientSha);
+    }
+
+    /** Remembers a wrapped script. */
+    public synchronized void add(Wrapped wrapped) {
+        Wrapped replaced = scripts.put(wrapped.clientSha(), wrapped);
+        bytes += wrapped.text().length - (replaced == null ? 0 : replaced.text().length);
+        misses.remove(wrapped.clientSha());
+        Iterator<Wrapped> oldest = scripts.values().iterator();
+        while (scripts.size() > MAX_SCRIPTS || (bytes > MAX_BYTES && scripts.size() > 1)) {
+            bytes -= oldest.next().text().length;
+            oldest.remove();
+        }
+    }
+
+    /** Returns whether the servers should be asked if another router has registered this SHA. */
+    public synchronized boolean needsLookup(String clientSha, long now) {
+        Miss miss = misses.get(clientSha);
+        return !scripts.containsKey(clientSha)
+                && (miss == null
+                        || now - miss.firstSeenAt < NOSCRIPT_NANOS
+                        || now - miss.lookedUpAt >= LOOKUP_INTERVAL_NANOS);
+    }
+
+    /** Notes that no server has a registration of this SHA. */
+    public synchronized void lookupFailed(String clientSha, long now) {
+        misses.computeIfAbsent(clientSha, unused -> new Miss(now)).lookedUpAt = now;
+        if (misses.size() > MAX_SCRIPTS) {
+            misses.remove(misses.keySet().iterator().next());
+        }
+    }
+
+    /**
+     * Returns the SHA to send in place of a client's. For an unknown script that is one that no server has. Returns null if
+     * clients have not sent the text even so: the script must then run unwrapped, or it would fail for good.
+     */
+    public synchronized @Nullable String resolve(String clientSha, long now) {
+        Wrapped wrapped = scripts.get(clientSha);
+        Miss miss = misses.get(clientSha);
+        if (wrapped != null || miss == null || now - miss.firstSeenAt < NOSCRIPT_NANOS) {
+            return wrapped == null ? NO_SUCH_SHA : wrapped.sha();
+        }
+        if (!miss.logged) {
+            miss.logged = true;
+            LOG.warn(
+                    "no router knows the text of script {}, so only the keys that it declares are replicated: send it"
+                            + " through a router with SCRIPT LOAD",
+                    clientSha);
+        }
+        return null;
+    }
+}

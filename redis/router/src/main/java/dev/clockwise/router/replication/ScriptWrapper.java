@@ -1,0 +1,124 @@
+package dev.clockwise.router.replication;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Wraps a client's Lua script so that it reports the undeclared keys that it writes, and removes that report from replies.
+ * The script keeps its line numbers. {@code wrapper.lua} has the other half. Routers run each other's wrapped scripts, so
+ * the last argument and the note must keep their formats. Stateless.
+ */
+public final class ScriptWrapper {
+    private static final String SUFFIX = LuaSource.load("wrapper.lua");
+
+    /** Marks a note. It is secret, so that no stored value can look like one. */
+    private static final String TOKEN = UUID.randomUUID().toString().replace("-", "");
+
+    private static final byte[] TOKEN_BYTES = TOKEN.getBytes(ISO_8859_1);
+
+    /** The client's SHA, the number of the script's last line, the line of an error, and the keys in hexadecimal. */
+    private static final Pattern NOTE = Pattern.compile(TOKEN + "([0-9a-f]{40}):(\\d{1,9}):(\\d{1,9})([0-9a-f,]*+);");
+
+    private static final Pattern SHA_IN_ERROR = Pattern.compile("(?<=script: |call to f_)[0-9a-f]{40}");
+    private static final Pattern LINE_IN_ERROR = Pattern.compile("(?<=user_script: ?)\\d{1,9}");
+    private static final Pattern SHEBANG = Pattern.compile("#![^\n]*\n");
+
+    /** Comments, strings and words. A {@code return} counts only if it is matched as a whole word. */
+    private static final Pattern LUA_TOKEN = Pattern.compile(
+            "(?:--)?\\[(=*)\\[.*?\\]\\1\\]|--[^\r\n]*+|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|\\w++",
+            Pattern.DOTALL);
+
+    private static final Pattern LINE_END = Pattern.compile("\r\n|\n\r|[\r\n]");
+
+    private ScriptWrapper() {}
+
+    /** Returns the wrapped form of a script that has this SHA. */
+    static byte[] wrap(byte[] script, String sha) {
+        String text = new String(script, ISO_8859_1);
+        Matcher shebang = SHEBANG.matcher(text);
+        int copied = shebang.lookingAt() ? shebang.end() : 0;
+        int line = copied == 0 ? 1 : 2;
+        StringBuilder out = new StringBuilder(text.substring(0, copied))
+                .append("local __line local function __script(redis, server, ...) ");
+        for (Matcher token = LUA_TOKEN.matcher(text).region(copied, text.length()); token.find(); ) {
+            if (token.group().equals("return")) {
+                String before = text.substring(copied, token.start());
+                line += lineEnds(before);
+                out.append(before).append(" __line=").append(line).append(' ');
+                copied = token.start();
+            }
+        }
+        line += lineEnds(text.substring(copied));
+        return out.append(text, copied, text.length())
+                .append(" \nend local __sha, __lines = '" + sha + "', " + line + "\n")
+                .append(SUFFIX)
+                .toString()
+                .getBytes(ISO_8859_1);
+    }
+
+    private static int lineEnds(String text) {
+        return (int) LINE_END.matcher(text).results().count();
+    }
+
+    /** Returns the argument that must follow the client's own. */
+    public static String lastArgument(boolean replicaIsFull) {
+        return TOKEN + (replicaIsFull ? '1' : '0');
+    }
+
+    /**
+     * Returns the reply that the unwrapped scripts would have given, and takes ownership of {@code reply}.
+     *
+     * @param reply the reply to a script, or to a transaction with scripts
+     * @param written receives the undeclared keys that the scripts wrote
+     */
+    public static ByteBuf unwrap(ByteBuf reply, List<byte[]> written) {
+        if (ByteBufUtil.indexOf(Unpooled.wrappedBuffer(TOKEN_BYTES), reply.slice()) < 0) {
+            return reply;
+        }
+        String text = reply.toString(ISO_8859_1);
+        reply.release();
+        StringBuilder out = new StringBuilder();
+        int copied = 0;
+        for (Matcher note = NOTE.matcher(text); note.find(copied); ) {
+            Stream.of(note.group(4).split(",", -1))
+                    .skip(1)
+                    .map(HexFormat.of()::parseHex)
+                    .forEach(written::add);
+            int lineStart = text.lastIndexOf('\n', note.start()) + 1;
+            int lineEnd = text.indexOf("\r\n", note.end());
+            if (lineStart == note.start()) {
+                // The note is the first of two elements, and the second is the script's reply.
+                out.append(text, copied, text.lastIndexOf("*2\r\n$", lineStart));
+                copied = lineEnd + 2;
+            } else {
+                String error = text.substring(lineStart, note.start()) + text.substring(note.end(), lineEnd);
+                out.append(text, copied, lineStart).append(asUnwrapped(error, note));
+                copied = lineEnd;
+            }
+        }
+        return Unpooled.wrappedBuffer(
+                out.append(text, copied, text.length()).toString().getBytes(ISO_8859_1));
+    }
+
+    /** The server names the wrapped script, and the line of the wrapper that raised the error again. */
+    private static String asUnwrapped(String error, Matcher note) {
+        int lastLine = Integer.parseInt(note.group(2));
+        return LINE_IN_ERROR
+                .matcher(withSha(error, note.group(1)))
+                .replaceAll(line -> Integer.parseInt(line.group()) > lastLine ? note.group(3) : line.group());
+    }
+
+    /** Returns a server's error with the client's SHA in place of the wrapped script's. */
+    public static String withSha(String error, String sha) {
+        return SHA_IN_ERROR.matcher(error).replaceAll(Matcher.quoteReplacement(sha));
+    }
+}
