@@ -64,7 +64,7 @@ tests:
           - exp_labels: { severity: critical, cluster: cache }
             exp_annotations:
               summary: "10% of the keys of cache have no reachable in-sync copy."
-              description: "Commands for these keys fail. Start the nodes that are down."
+              description: "Commands for these keys fail. Start the nodes that are down. If they have restarted, run clockwise recover."
   - interval: 1m
     input_series:
       - { series: 'clockwise_replication_blocked{cluster="cache"}', values: 0x9 1x9 }

@@ -39,7 +39,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the keys of {{ $labels.cluster }} have no reachable in-sync copy."
-          description: "Commands for these keys fail. Start the nodes that are down."
+          description: "Commands for these keys fail. Start the nodes that are down. If they have restarted, run clockwise recover."
       - alert: ClockwiseReplicationBlocked
         expr: max by (cluster) (clockwise_replication_blocked) == 1
         for: 1m

@@ -35,7 +35,10 @@ public final class Replication {
         SAME_EPOCH,
         NO_RESEND,
         WRITE_BACK,
-        LAST,
+        OUTAGE,
+        LAST_HOLDER,
+        LAST_INCARNATION,
+        OUTAGE_REFILL,
         HINT,
         HINT_INCARNATION,
         HINT_ALONE,
@@ -44,7 +47,9 @@ public final class Replication {
         ENTER_JOINER,
         SCAN_BOTH,
         REFILL_CAS,
-        PROMOTING_CAS
+        PROMOTING_CAS,
+        EVICTION_VERSION,
+        EVICTION_REFUSED
     }
 
     enum Fault {
@@ -55,7 +60,8 @@ public final class Replication {
         FORKED("two acknowledged calls saw different histories"),
         OLD_READ("a plain read would miss a write acknowledged under its own or a lower version"),
         NOT_FRESH("a plain read would miss a write acknowledged under a higher version"),
-        RETURNED("a restarted primary is back in sync");
+        RETURNED("a restarted primary is back in sync"),
+        RECOVERED("a key that had no in-sync copy is served again");
 
         final String text;
 
@@ -65,18 +71,25 @@ public final class Replication {
     }
 
     // A state is an array of bytes: these fields, then the servers, the documents and the calls.
-    static final int NEWEST = 0, RESTARTS = 1, FORGETS = 2, AGAINS = 3, FAULT = 4, FIRST_SERVER = 5;
+    static final int NEWEST = 0, RESTARTS = 1, FORGETS = 2, AGAINS = 3, FAULT = 4, EVICTIONS = 5, FIRST_SERVER = 6;
 
     // A server. GUARDED is the version to which its guard and floor belong.
     static final int VALUE = 0, INCARNATION = 1, VERSION = 2, COUNTER = 3;
-    static final int GUARDED = 4, GUARD = 5, FLOOR = 6, HINT = 7, SERVER = 8;
+    static final int GUARDED = 4, GUARD = 5, FLOOR = 6, HINT = 7;
+    // After an eviction of its state: MARKED is the newest version when a router set the marker, and REFUSED the
+    // highest one that it has refused since.
+    static final int EVICTED = 8, MARKED = 9, REFUSED = 10, SERVER = 11;
+    // A HINT of this value stands for hints that were lost, which lead to a full refill.
+    static final int HINTS_LOST = -1;
 
     // A document. IN_SYNC and INCARNATIONS have a bit for each server. PROMOTING is a flag of the JOINING server.
     static final int PRIMARY = 0, IN_SYNC = 1, INCARNATIONS = 2, JOINING = 3, PROMOTING = 4;
     // The preference list is FIRST, then the others by name. HINTED is the server for which hinted handoff counts.
     static final int EPOCH = 5, FIRST = 6, HINTED = 7, HINTS_SINCE = 8;
+    // OUTAGE is set while the key is unavailable. LAST has a bit for each last holder that has kept its incarnation.
+    static final int OUTAGE = 9, LAST = 10;
     // ACKED is no part of the document: the longest value that was acknowledged under this version.
-    static final int ACKED = 9, DOCUMENT = 10;
+    static final int ACKED = 11, DOCUMENT = 12;
 
     // A call, or the refill. It has two copies: the one that it waits for, and a late one that it has given up.
     static final int STEP = 0, UNDER = 1, SEEN = 2, STALE = 3, COPY = 4, LATE = 8, CALL = 12;
@@ -89,7 +102,7 @@ public final class Replication {
 
     // The world: see the README.
     final Set<Rule> rules = EnumSet.allOf(Rule.class);
-    int servers = 3, versions = 4, restarts, forgets, agains, moves, millions = 4;
+    int servers = 3, holders = 3, versions = 4, restarts, forgets, evictions, agains, moves, millions = 4;
     String calls = "WW", claim = "";
     boolean merged;
 
@@ -163,13 +176,36 @@ public final class Replication {
     }
 
     boolean admits(byte[] x, int v, int s) {
-        return usable(x, v, s) && x[server(s) + VERSION] <= v;
+        return usable(x, v, s) && x[server(s) + VERSION] <= v && x[server(s) + EVICTED] == 0;
+    }
+
+    /** Returns a bit for each server of the key's preference list. */
+    int holderBits() {
+        return (1 << Math.min(holders, servers)) - 1;
+    }
+
+    /** Returns a bit for each server that has an in-sync copy of the key in version v. */
+    int inSyncCopies(byte[] x, int v) {
+        return x[document(v) + OUTAGE] != 0 ? 0 : x[document(v) + IN_SYNC] & holderBits();
+    }
+
+    /** Whether the return of server s ends the outage of version v. */
+    boolean endsOutage(byte[] x, int v, int s) {
+        int d = document(v);
+        return x[d + OUTAGE] != 0 && in(has(Rule.LAST_HOLDER) ? x[d + LAST] : holderBits(), s);
+    }
+
+    /** Returns the primary, or during an outage the joining last holder. */
+    int source(byte[] x, int v) {
+        int joining = x[document(v) + JOINING];
+        return endsOutage(x, v, joining) ? joining : x[document(v) + PRIMARY];
     }
 
     /** Numbers and guards count within one version only. */
     void raise(byte[] y, int v, int s) {
         int f = server(s);
-        if (y[f + VERSION] >= v) return;
+        if (y[f + MARKED] != 0) y[f + REFUSED] = (byte) Math.max(v, y[f + REFUSED]);
+        if (y[f + VERSION] >= v || y[f + EVICTED] != 0) return;
         y[f + VERSION] = (byte) v;
         y[f + COUNTER] = 0;
         if (has(Rule.REPLICA_VERSION)) y[f + GUARDED] = y[f + GUARD] = y[f + FLOOR] = 0;
@@ -243,7 +279,7 @@ public final class Replication {
 
     int replicas(byte[] x, int v) {
         int d = document(v), joining = has(Rule.JOINER) && x[d + JOINING] != NONE ? 1 << x[d + JOINING] : 0;
-        return (x[d + IN_SYNC] | joining) & ~(1 << x[d + PRIMARY]);
+        return (x[d + IN_SYNC] | joining) & holderBits() & ~(1 << x[d + PRIMARY]);
     }
 
     /**
@@ -279,11 +315,11 @@ public final class Replication {
 
     /** The script at the primary. */
     void take(byte[] x, int c, int to) {
-        int at = call(c), v = x[at + UNDER], d = document(v), primary = x[d + PRIMARY], h = server(primary);
+        int at = call(c), v = x[at + UNDER], d = document(v), primary = source(x, v), h = server(primary);
         if (!(has(Rule.PRIMARY_VERSION) ? admits(x, v, primary) : usable(x, v, primary))) return;
         byte[] y = x.clone();
         raise(y, v, primary);
-        if (has(Rule.HINT) && x[d + HINTED] != NONE && x[d + HINTED] != x[d + JOINING])
+        if (has(Rule.HINT) && x[d + HINTED] != NONE && x[d + HINTED] != x[d + JOINING] && x[h + HINT] != HINTS_LOST)
             y[h + HINT] = x[d + HINTS_SINCE];
         y[at + STEP] = COPYING;
         if (to == 0) {
@@ -346,8 +382,14 @@ public final class Replication {
         int at = call(refill), step = x[at + STEP], v = x[at + UNDER];
         for (int later = v + 1; later <= x[NEWEST]; later++) beginRefill(x, later);
         if (step == JOINER_SCANNED) scanPrimary(x, v);
-        if (step == RAN) take(x, refill, 1 << x[document(v) + JOINING]);
+        if (step == RAN) take(x, refill, refillTargets(x, v));
         if (step == DONE && x[NEWEST] < versions) endRefill(x, v);
+    }
+
+    /** During an outage, the holders that have rejoined lack the key although they are in sync. */
+    int refillTargets(byte[] x, int v) {
+        int d = document(v);
+        return x[d + OUTAGE] == 0 ? 1 << x[d + JOINING] : has(Rule.OUTAGE_REFILL) ? x[d + IN_SYNC] & holderBits() : 0;
     }
 
     /**
@@ -357,7 +399,15 @@ public final class Replication {
     void beginRefill(byte[] x, int v) {
         int d = document(v), primary = x[d + PRIMARY], joining = x[d + JOINING];
         if (!usable(x, v, joining) || (primary != NONE && !usable(x, v, primary))) return;
-        boolean hints = x[d + HINTED] == joining;
+        if (x[server(joining) + EVICTED] != 0 || (primary != NONE && x[server(primary) + EVICTED] != 0)) return;
+        if (x[d + OUTAGE] != 0 || !in(holderBits(), joining)) {
+            boolean copies = endsOutage(x, v, joining);
+            byte[] y = again(x, refill, v, copies ? RAN : DONE);
+            next.accept(
+                    y, () -> "a refill under v" + v + (copies ? " copies from " + name(joining) : " skips the key"));
+            return;
+        }
+        boolean hints = x[d + HINTED] == joining && x[server(primary) + HINT] != HINTS_LOST;
         boolean found = hints
                 ? x[server(primary) + HINT] == x[d + HINTS_SINCE]
                 : has(Rule.SCAN_BOTH) && !isAbsent(x[server(joining) + VALUE]);
@@ -411,7 +461,7 @@ public final class Replication {
 
     /** Completes the newest document: its primary is the first holder that is in sync. */
     void published(byte[] y, String what) {
-        int n = document(y[NEWEST]), first = y[n + FIRST], inSync = y[n + IN_SYNC];
+        int n = document(y[NEWEST]), first = y[n + FIRST], inSync = inSyncCopies(y, y[NEWEST]);
         y[n + PRIMARY] = (byte) (in(inSync, first) ? first : Math.min(NONE, Integer.numberOfTrailingZeros(inSync)));
         next.accept(y, () -> "v" + y[NEWEST] + ": " + what + "; the primary is " + name(y[n + PRIMARY]));
     }
@@ -423,13 +473,15 @@ public final class Replication {
             if (x[d + JOINING] == s) {
                 cancelJoining(x, s);
             } else if (in(inSync, s)) {
-                if (inSync != 1 << s || !has(Rule.LAST)) publishOutOfSync(x, s);
-                if (moves > 0) move(x, s);
+                publishOutOfSync(x, 1 << s);
+                if (moves > 0 && in(inSyncCopies(x, x[NEWEST]), s)) move(x, s);
             } else {
                 if (x[d + JOINING] == NONE) publishJoining(x, s);
                 if (!merged && !sameIncarnation(x, x[NEWEST], s)) publishIncarnation(x, s);
             }
         }
+        int copies = inSyncCopies(x, x[NEWEST]);
+        if (Integer.bitCount(copies) > 1) publishOutOfSync(x, copies);
         // The compare-and-set on a version in which the node is promoting.
         for (int v = has(Rule.PROMOTING_CAS) ? x[NEWEST] : 1; v <= x[NEWEST]; v++) {
             int joining = x[document(v) + JOINING];
@@ -437,18 +489,27 @@ public final class Replication {
         }
     }
 
-    void publishOutOfSync(byte[] x, int s) {
+    /** Publishes the servers of a set of bits as out of sync. */
+    void publishOutOfSync(byte[] x, int failed) {
         byte[] y = successor(x);
-        int n = document(y[NEWEST]);
-        if (y[n + IN_SYNC] == (1 << servers) - 1) {
-            y[n + HINTED] = (byte) s;
+        int n = document(y[NEWEST]), copies = inSyncCopies(x, x[NEWEST]);
+        if (y[n + IN_SYNC] == (1 << servers) - 1 && Integer.bitCount(failed) == 1 && y[n + OUTAGE] == 0) {
+            y[n + HINTED] = (byte) Integer.numberOfTrailingZeros(failed);
             y[n + HINTS_SINCE] = y[NEWEST];
         } else if (has(Rule.HINT_ALONE)) {
             dropHints(y);
         }
-        y[n + IN_SYNC] &= (byte) ~(1 << s);
+        if (copies != 0 && (copies & ~failed) == 0 && has(Rule.OUTAGE)) {
+            y[n + OUTAGE] = 1;
+            y[n + LAST] = (byte) copies;
+        }
+        y[n + IN_SYNC] &= (byte) ~failed;
         y[n + PROMOTING] = 0; // A promoting node falls back to joining.
-        published(y, name(s) + " is out of sync");
+        published(
+                y,
+                Integer.bitCount(failed) == 1
+                        ? name(Integer.numberOfTrailingZeros(failed)) + " is out of sync"
+                        : "all holders are out of sync");
     }
 
     void publishIncarnation(byte[] x, int s) {
@@ -475,6 +536,7 @@ public final class Replication {
     void publishInSync(byte[] y, int s) {
         int n = document(y[NEWEST]);
         y[n + IN_SYNC] |= (byte) (1 << s);
+        if (endsOutage(y, y[NEWEST], s)) y[n + OUTAGE] = y[n + LAST] = 0;
         y[n + JOINING] = NONE;
         y[n + PROMOTING] = 0;
         dropHints(y);
@@ -497,6 +559,7 @@ public final class Replication {
     void nameIncarnation(byte[] y, int s) {
         int n = document(y[NEWEST]);
         y[n + INCARNATIONS] |= (byte) (1 << s);
+        if (has(Rule.LAST_INCARNATION)) y[n + LAST] &= (byte) ~(1 << s);
         if (has(Rule.HINT_INCARNATION) && y[n + HINTED] == s) dropHints(y);
     }
 
@@ -527,13 +590,44 @@ public final class Replication {
             y[FORGETS]++;
             next.accept(y, () -> name(s) + " forgets its guards");
         }
+        evict(x, s);
+    }
+
+    /**
+     * The server evicts its state and the backup, and a router restores them. To evict only one of the two is the same
+     * as to forget the guards.
+     */
+    void evict(byte[] x, int s) {
+        int f = server(s);
+        if (x[EVICTIONS] < evictions) {
+            byte[] y = x.clone();
+            Arrays.fill(y, f + VERSION, f + SERVER, (byte) 0);
+            y[f + EVICTED] = 1;
+            y[f + HINT] = HINTS_LOST;
+            y[EVICTIONS]++;
+            next.accept(y, () -> name(s) + " evicts its state");
+        }
+        if (x[f + EVICTED] != 0 && x[f + MARKED] == 0) {
+            byte[] y = x.clone();
+            y[f + MARKED] = x[NEWEST];
+            next.accept(y, () -> "a router sets the marker at " + name(s));
+        }
+        for (int each = x[f + MARKED] + (has(Rule.EVICTION_VERSION) ? 1 : 0); each <= x[NEWEST]; each++) {
+            int v = each;
+            if (x[f + MARKED] == 0 || (has(Rule.EVICTION_REFUSED) && v < x[f + REFUSED])) continue;
+            byte[] y = x.clone();
+            y[f + EVICTED] = y[f + MARKED] = y[f + REFUSED] = 0;
+            raise(y, v, s);
+            next.accept(y, () -> "the state of " + name(s) + " is restored under v" + v);
+        }
+        if (x[f + MARKED] == x[NEWEST] && x[NEWEST] < versions) published(successor(x), "only the version rises");
     }
 
     /** Drops copies that can only be refused, so that equal states look equal. */
     void tidy(byte[] y) {
         for (int c = 0; c <= refill; c++) {
             int m = call(c) + LATE;
-            for (int s = 0; s < servers && has(Rule.REPLICA_VERSION); s++) {
+            for (int s = 0; s < servers && has(Rule.REPLICA_VERSION) && evictions == 0; s++) {
                 if (in(y[m + TO], s) && y[server(s) + VERSION] > y[m + OF_VERSION] && has(Rule.INCARNATION))
                     y[m + TO] &= (byte) ~(1 << s);
             }
@@ -550,10 +644,17 @@ public final class Replication {
         for (int v = newest; v >= 1; v--) {
             int known = acked(x, v);
             for (int s = 0; s < servers; s++) {
-                if (!in(x[document(v) + IN_SYNC], s) || !usable(x, v, s)) continue;
+                if (!in(inSyncCopies(x, v) | (v == newest ? x[document(v) + LAST] : 0), s) || !usable(x, v, s))
+                    continue;
                 if (!begins(x[server(s) + VALUE], known)) return v == newest ? Fault.LOST : Fault.OLD_READ;
                 if (claim.equals("fresh") && !begins(x[server(s) + VALUE], all)) return Fault.NOT_FRESH;
             }
+        }
+        if (claim.equals("unavailable")
+                && newest > 1
+                && x[document(newest - 1) + OUTAGE] > x[document(newest) + OUTAGE]
+                && all != 0) {
+            return Fault.RECOVERED;
         }
         // A witness that the rules let something happen: a restarted primary is back, with a write from before and one
         // meanwhile.
@@ -657,6 +758,8 @@ public final class Replication {
                 case "calls" -> model.calls = pair[1];
                 case "claim" -> model.claim = pair[1];
                 case "servers" -> model.servers = Integer.parseInt(pair[1]);
+                case "holders" -> model.holders = Integer.parseInt(pair[1]);
+                case "evictions" -> model.evictions = Integer.parseInt(pair[1]);
                 case "versions" -> model.versions = Integer.parseInt(pair[1]);
                 case "restarts" -> model.restarts = Integer.parseInt(pair[1]);
                 case "forgets" -> model.forgets = Integer.parseInt(pair[1]);

@@ -45,6 +45,29 @@ class CheckCommandTest {
         assertThat(run.lines()).contains("No findings.");
     }
 
+    @Test
+    void theCostOfLosingEachZoneIsReported() throws IOException {
+        assertThat(clean("--json").json().at("/zoneLoss").valueStream())
+                .hasSize(3)
+                .allSatisfy(zone ->
+                        assertThat(zone.get("unwritableShare").asDouble()).isZero());
+
+        Path twoZones = Files.writeString(folder.resolve("two-zones.yaml"), """
+                clockwise: 1
+                replicas: 3
+                nodes: [{ id: a, zone: big }, { id: b, zone: big }, { id: c, zone: small }]
+                """);
+        assertThat(CommandRun.of("check", "-t", twoZones.toString()).text())
+                .containsPattern("big +2 +0.0 % +100.0 %")
+                .containsPattern("small +1 +0.0 % +0.0 %");
+        Files.writeString(twoZones, Files.readString(twoZones).replace("replicas: 3", "replicas: 1"));
+        assertThat(CommandRun.of("check", "-t", twoZones.toString(), "--json")
+                        .json()
+                        .at("/zoneLoss/0/unavailableShare")
+                        .asDouble())
+                .isBetween(0.6, 0.73);
+    }
+
     private CommandRun clean(String... more) {
         List<String> arguments = new ArrayList<>(List.of(
                 "check",
@@ -85,7 +108,7 @@ class CheckCommandTest {
     void jsonHasTheShapeThatScriptsRelyOn() {
         JsonNode json = clean("--json").json();
         assertThat(json.propertyNames())
-                .containsExactly("topology", "balance", "findings", "count", "keys", "load", "hints");
+                .containsExactly("topology", "balance", "findings", "count", "keys", "load", "hints", "zoneLoss");
         assertThat(json.get("topology").propertyNames())
                 .containsExactly("name", "rule", "epoch", "nodes", "replicas", "placementFingerprint");
         assertThat(json.get("findings")).isEmpty();

@@ -219,7 +219,7 @@ class MoveReplicasTest {
             assertThat(site.run(1, "check").text())
                     .contains("of the keys have no in-sync copy", "back; if its data is lost");
             assertThat(findings(site.run(2, "move --yes --json --weight d=2"))).contains("refused not-in-sync");
-            assertThat(site.run(2, "move --yes --remove a,c").text())
+            assertThat(site.run(1, "move --yes --remove a,c").text())
                     .contains("risk (not-in-sync)", "this move loses them");
             long surviving = ReplicatedSite.keys()
                     .filter(key -> !List.of("a", "c").containsAll(site.holders(key)))

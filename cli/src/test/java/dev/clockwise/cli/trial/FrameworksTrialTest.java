@@ -68,6 +68,24 @@ class FrameworksTrialTest {
     }
 
     @Test
+    void bullMqKeepsItsAcknowledgedJobsThroughACrash() throws Throwable {
+        String modules = modules("bullmq", "ioredis");
+        fleet.start("BullMQ", "tagPrefixes: [\"bull:\"]");
+        fleet.replicate();
+        Program jobs = run(
+                "bullmq-crash.js",
+                "env",
+                "NODE_PATH=" + modules,
+                Peer.named("node").require().toString());
+        jobs.awaitLine("ready$");
+
+        fleet.killOwnerOf("bull:mail:id");
+
+        jobs.report("check");
+        jobs.awaitLine("ok$");
+    }
+
+    @Test
     @Tag("exhaustive")
     void socketIo() throws Throwable {
         String modules = modules("socket.io", "socket.io-client", "@socket.io/redis-adapter", "ioredis");
@@ -114,10 +132,14 @@ class FrameworksTrialTest {
                 Peer.named("node").require().toString());
     }
 
-    private Executable rounds(String script, String... interpreter) throws Exception {
+    private Program run(String script, String... interpreter) throws Exception {
         Path file =
                 Path.of(Objects.requireNonNull(getClass().getResource(script)).toURI());
-        Program program = fleet.run(script, Program.with(List.of(interpreter), file.toString(), "" + fleet.port()));
+        return fleet.run(script, Program.with(List.of(interpreter), file.toString(), "" + fleet.port()));
+    }
+
+    private Executable rounds(String script, String... interpreter) throws Exception {
+        Program program = run(script, interpreter);
         return () -> {
             assertThat(program.isAlive()).as("%s", program).isTrue();
             program.report("round");

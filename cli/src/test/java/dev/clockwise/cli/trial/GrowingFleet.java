@@ -2,9 +2,11 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Placement;
 import dev.clockwise.cli.Clockwise;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +122,18 @@ final class GrowingFleet implements AutoCloseable {
         } while (move.isAlive());
         assertThat(move.awaitSuccess()).containsPattern("Moved [1-9]");
         round.execute();
+    }
+
+    /** Stores each key on two nodes. */
+    void replicate() throws IOException, InterruptedException {
+        clockwise("move", "-t", topology().toString(), "--yes", "--patience=10", "--replicas=2")
+                .awaitSuccess();
+    }
+
+    /** Kills the server that owns a key. */
+    void killOwnerOf(String key) {
+        String id = Placement.of(TopologyDocument.read(topology())).owner(key).id();
+        nodes.get(id.equals("node-1") ? 0 : 1).close();
     }
 
     private long count(int node, String listing) throws IOException {

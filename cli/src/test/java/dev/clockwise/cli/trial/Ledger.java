@@ -43,6 +43,7 @@ final class Ledger implements AutoCloseable {
     private final Set<String> expiring = ConcurrentHashMap.newKeySet();
     private final Queue<String> wrongs = new ConcurrentLinkedQueue<>();
     private final Map<Integer, AtomicLong> goodRounds = new ConcurrentHashMap<>();
+    private final AtomicLong errors = new AtomicLong();
     private final AtomicLong ids = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean over;
@@ -70,6 +71,11 @@ final class Ledger implements AutoCloseable {
             long goal = rounds.get() + 30;
             Program.until("writes through port " + port, () -> rounds.get() >= goal);
         }
+    }
+
+    /** Returns how many commands were refused or had an unknown outcome so far. */
+    long errors() {
+        return errors.get();
     }
 
     private final class Client {
@@ -156,6 +162,7 @@ final class Ledger implements AutoCloseable {
                 wrongs.add(lines + " gave " + reply);
             }
             good &= isAcknowledged(reply);
+            errors.addAndGet(isAcknowledged(reply) ? 0 : 1);
             return reply;
         }
     }

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The servers of a replication trial: five Redis servers behind fault proxies, and their topology in etcd. */
+/** The servers of a replication trial: Redis servers behind fault proxies, and their topology in etcd. */
 final class ReplicatedServers {
 
     /** Router settings that detect failures quickly. */
@@ -40,14 +40,20 @@ final class ReplicatedServers {
     private final TopologySource source;
 
     ReplicatedServers(Site site, RedisBinary binary) throws Exception {
+        this(site, binary, 5, 0);
+    }
+
+    /** The nodes lie in the zones in turn, or have no zone if {@code zones} is 0. */
+    ReplicatedServers(Site site, RedisBinary binary, int count, int zones) throws Exception {
         this.site = site;
         this.binary = binary;
         etcd = site.own(Ensemble.start("etcd", 1));
         store = etcd.name("/fleet");
         List<Node> nodes = new ArrayList<>();
-        for (int port : site.startServers(binary)) {
+        for (int port : site.startServers(count, binary)) {
             proxies.add(site.own(FaultProxy.start(port)));
             nodes.add(Node.of("n" + nodes.size())
+                    .withZone(zones == 0 ? null : "zone" + nodes.size() % zones)
                     .withAddress(
                             "redis://127.0.0.1:" + proxies.get(nodes.size()).port()));
         }

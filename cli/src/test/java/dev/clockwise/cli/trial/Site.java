@@ -65,7 +65,12 @@ final class Site implements AutoCloseable {
     }
 
     List<Integer> startServers(RedisBinary binary, String... options) throws IOException, InterruptedException {
-        while (servers.size() < 5) {
+        return startServers(5, binary, options);
+    }
+
+    List<Integer> startServers(int count, RedisBinary binary, String... options)
+            throws IOException, InterruptedException {
+        while (servers.size() < count) {
             servers.add(own(RedisServer.start(binary, options)));
         }
         return servers.stream().map(RedisServer::port).toList();

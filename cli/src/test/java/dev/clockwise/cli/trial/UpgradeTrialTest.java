@@ -43,17 +43,30 @@ class UpgradeTrialTest {
             ledger.awaitWrites(oldPorts);
 
             // Both versions write the same keys, and take part in a failover and a refill.
-            startRouters(site, servers, Site.clockwise(), newPorts);
+            List<Program> newRouters = startRouters(site, servers, Site.clockwise(), newPorts);
             ledger.awaitWrites(ports);
             crash(servers, 0);
             ledger.awaitWrites(ports);
             servers.restartEmpty(0);
             servers.awaitAllInSync();
 
+            // The old routers could not follow a failover that leaves keys without an in-sync copy.
+            site.servers.get(3).signal("STOP");
+            servers.awaitState(3, Member.State.OUT_OF_SYNC);
+            site.servers.get(4).signal("STOP");
+            Program.until(
+                    "a log line about the old routers",
+                    () -> newRouters.get(0).toString().contains("of an older release: upgrade or stop it"));
+            assertThat(servers.member(4).isInSync()).isTrue();
+
             for (Program router : oldRouters) {
                 router.signal("TERM");
                 Program.until("the exit of " + router.name(), () -> !router.isAlive());
             }
+            servers.awaitState(4, Member.State.OUT_OF_SYNC);
+            site.servers.get(3).signal("CONT");
+            site.servers.get(4).signal("CONT");
+            servers.awaitAllInSync();
             ledger.awaitWrites(newPorts);
             crash(servers, 1);
             ledger.awaitWrites(newPorts);

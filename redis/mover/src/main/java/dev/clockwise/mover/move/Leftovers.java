@@ -25,6 +25,7 @@ import java.util.function.LongPredicate;
  */
 final class Leftovers {
     private static final int MOST_TRIES = 3;
+    private static final int MAX_RESTARTS = 20;
     private static final String FORCE = ": check that before you use --force";
 
     private final Job job;
@@ -117,7 +118,7 @@ final class Leftovers {
             Removal.requireNoCopies(present);
         }
         Sides sides = Sides.of(leaving).inSyncBy(last);
-        for (int tries = 1; ; tries++) {
+        for (int tries = 1, restarts = 0; ; ) {
             Revision plain = document.read();
             if (!serves(plain, present) || plain.storedReplicas() != leaving.copiesAfter()) {
                 throw new MoveException(document.changed(plain));
@@ -126,7 +127,12 @@ final class Leftovers {
                 new Pass(servers, plain, trust, tries == MOST_TRIES).run(known, unfinished);
                 return;
             } catch (MoveException e) {
-                if (!e.isRetryable() || tries == MOST_TRIES) {
+                // Routers publish a version for each step of a failover or a return. That is no failed try.
+                boolean superseded = plain.replication().isPresent()
+                        && !document.isStill(plain)
+                        && !waits.isStopped()
+                        && restarts++ < MAX_RESTARTS;
+                if (!superseded && (!e.isRetryable() || tries++ == MOST_TRIES)) {
                     throw e;
                 }
             }

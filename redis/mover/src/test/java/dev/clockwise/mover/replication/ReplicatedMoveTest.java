@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Progress;
+import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
@@ -19,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +129,34 @@ class ReplicatedMoveTest {
             fleet.kill("c");
             fleet.awaitState("c", Member.State.OUT_OF_SYNC);
             fleet.move(topology -> topology.minus("c"));
+            fleet.assertPlaced(KEYS, "v");
+        }
+    }
+
+    @Test
+    void leftoversAreRemovedAlthoughRoutersPublishMeanwhile() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TopologySource source = TopologySource.open(fleet.router.file())) {
+            fleet.fill(KEYS, "v");
+            AtomicInteger removals = new AtomicInteger();
+            Progress publishing = new Progress() {
+                @Override
+                public void step(Step step) {
+                    Revision now = source.current();
+                    if (step == Step.REMOVE && removals.incrementAndGet() <= 4) {
+                        source.propose(now.version(), now.then(now.topology()), "router")
+                                .toCompletableFuture()
+                                .join();
+                    }
+                }
+            };
+            Topology before = source.current().topology();
+
+            try (Mover mover = Mover.open(source, MoveOptions.of("test").withProgress(publishing))) {
+                assertThat(mover.replicate(before, before.plus(fleet.start("d")))
+                                .problem())
+                        .isNull();
+            }
             fleet.assertPlaced(KEYS, "v");
         }
     }

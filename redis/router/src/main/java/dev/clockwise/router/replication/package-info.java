@@ -1,6 +1,6 @@
 /**
  * Replication along the ring. A key's primary runs each command, and the router copies the result to the replicas. Routers
- * publish failed nodes as out of sync, and refill them when they return. Comments name the rules K1 to K15 of
+ * publish failed nodes as out of sync, and refill them when they return. Comments name the rules K1 to K17 of
  * {@code docs/architecture.md}.
  */
 @NullMarked

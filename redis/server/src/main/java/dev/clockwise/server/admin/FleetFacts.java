@@ -4,7 +4,9 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.document.Member;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +109,14 @@ record FleetFacts(
     /** Whether so many copies are lost that a key may have too few for a write. */
     boolean lacksQuorum() {
         int copies = Math.min(table.revision().storedReplicas(), table.active().size());
-        long lost = rows.stream().filter(row -> row.facts().isLostCopy()).count();
+        List<Member> absent = rows.stream()
+                .filter(row -> row.facts().isLostCopy())
+                .map(row -> Objects.requireNonNull(row.facts().replica()).member())
+                .toList();
+        int lost = table.revision()
+                .replication()
+                .map(section -> section.maxCopiesOn(table.topology(), absent))
+                .orElse(0);
         return copies - lost < cluster.fleet().options().replication().quorum(copies);
     }
 

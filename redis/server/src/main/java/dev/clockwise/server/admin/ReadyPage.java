@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Whether clients should be sent here: each cluster that is asked for accepts them, is not stuck in a hold, and can reach a node that owns keys. One
  * node is enough, for the keys of nodes that are down have no better router, and those of the others would lose theirs.
- * Under replication, each key must have an in-sync copy that can be reached.
+ * Under replication, the router must also have the newest version that the nodes have seen.
  */
 final class ReadyPage implements Page {
 

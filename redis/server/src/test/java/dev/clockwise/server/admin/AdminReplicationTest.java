@@ -103,16 +103,19 @@ class AdminReplicationTest {
     }
 
     @Test
-    void itIsUnreadyOnlyWhenSomeKeysHaveNoCopy() throws Exception {
+    void aLostZoneIsNoProblemAndKeysWithoutACopyAreCounted() throws Exception {
         server("a1").close();
         server("a2").close();
-        awaitMetric("replication_blocked{cluster=\"redis\"} 1.0");
+        awaitMetric("replication_failovers_total{cluster=\"redis\"} 2.0");
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 2);
         assertThat(fleet.get("/ready").statusCode()).as("zone b has every key").isEqualTo(200);
-        assertThat(fleet.json("/topology").at("/replication/problem").asString())
-                .contains("clockwise recover");
+        assertThat(fleet.json("/topology").at("/replication/problem").isNull()).isTrue();
+        assertThat(fleet.json("/page/fleet").at("/headlines/0").toString())
+                .contains("Replicas serve.")
+                .doesNotContain("Writes may fail");
 
         server("b1").close();
+        awaitMetric("replication_failovers_total{cluster=\"redis\"} 3.0");
         await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 1);
         assertThat(fleet.get("/readyz").statusCode())
                 .as("no other router could serve more")
