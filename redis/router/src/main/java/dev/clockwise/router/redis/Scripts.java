@@ -92,7 +92,9 @@ final class Scripts implements TableWatcher {
             if (table.membership() != null) {
                 byte[] script = ByteBufUtil.getBytes(command.request.argument(2));
                 Stream.concat(table.serving().stream(), table.joining().stream())
-                        .forEach(node -> loadWrapped(command.client.to(node), script));
+                        .forEach(node -> {
+                            CompletableFuture<?> unused = loadWrapped(command.client.to(node), script);
+                        });
             }
         } else if (command.spec.name().equals("script|flush")) {
             forgetAll();
