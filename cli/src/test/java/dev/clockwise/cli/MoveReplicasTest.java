@@ -217,7 +217,7 @@ class MoveReplicasTest {
 
             failOver(site, "a", "c");
             assertThat(site.run(1, "check").text())
-                    .contains("of the keys have no in-sync copy", "back; if its data is lost");
+                    .contains("of the keys have no in-sync copy", "the last copies are on node");
             assertThat(findings(site.run(2, "move --yes --json --weight d=2"))).contains("refused not-in-sync");
             assertThat(site.run(1, "move --yes --remove a,c").text())
                     .contains("risk (not-in-sync)", "this move loses them");

@@ -7,7 +7,7 @@ import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Table;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.router.cluster.ClusterAddress;
-import dev.clockwise.router.fleet.KeyShares;
+import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.text.Wording;
 import java.util.Comparator;
 import java.util.List;
@@ -81,7 +81,8 @@ final class CheckText {
         if (more > 0) {
             terminal.line("… and " + Wording.plural(more, "more zone") + " (--json lists all)");
         }
-        terminal.line("counted on " + Wording.count(KeyShares.SAMPLE) + " keys, with the default write quorum");
+        terminal.line("counted on " + Wording.count(KeyShares.SAMPLE)
+                + " keys, with all other nodes in sync and the default write quorum");
     }
 
     private void field(String name, String text, boolean dim) {

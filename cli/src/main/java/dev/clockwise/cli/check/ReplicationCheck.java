@@ -38,7 +38,7 @@ final class ReplicationCheck {
                 .toList();
         Optional<SyncState.Unavailable> unavailable = SyncState.unavailable(revision);
         String found = nodes.isEmpty()
-                ? "all nodes are in sync"
+                ? "all nodes have rejoined after a loss"
                 : Wording.plural(nodes.size(), "node is", "nodes are") + " not in sync: " + Wording.list(nodes, LISTED);
         return new Finding(
                 FindingName.NOT_IN_SYNC,

@@ -2,8 +2,8 @@ package dev.clockwise.cli.check;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.router.fleet.KeyShares;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.topology.document.KeyShares;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.Placement;
-import dev.clockwise.router.fleet.KeyShares;
+import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -51,10 +51,11 @@ public final class SyncState {
 
         /** Says what to do. {@code options} follow the verb {@code recover}. */
         public String remedy(String options) {
-            return (awaited.isEmpty()
-                            ? "run"
-                            : "bring node " + Wording.list(awaited, 5) + " back; if its data is lost, run")
-                    + " clockwise recover" + options + ", unless it runs";
+            String recover = "run clockwise recover" + options + " (routers with lostKeys: miss do not need that)";
+            return awaited.isEmpty()
+                    ? recover
+                    : "the last copies are on " + (awaited.size() == 1 ? "node " : "nodes ") + Wording.list(awaited, 5)
+                            + ", so wait for their return; if they are lost, " + recover;
         }
     }
 

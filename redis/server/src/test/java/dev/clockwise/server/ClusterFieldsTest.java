@@ -72,9 +72,11 @@ class ClusterFieldsTest {
 
     @Test
     void replicationReachesTheRouter() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, ", replication: { minInSync: 2, largestKey: 4KB }")) {
+        try (TestServer site =
+                TestServer.ofFields(folder, ", replication: { minInSync: 2, largestKey: 4KB, lostKeys: miss }")) {
             assertThat(options(site, 0).replication())
                     .returns(2, ReplicationOptions::minInSync)
+                    .returns(ReplicationOptions.LostKeys.MISS, ReplicationOptions::lostKeys)
                     .returns(4096, ReplicationOptions::largestKey);
         }
     }

@@ -221,7 +221,12 @@ public final class Audit implements AutoCloseable {
     }
 
     private static String state(Server server, String field) {
-        return server.client.ask("HGET", ReservedKeys.REPLICATION, field).toString();
+        Value value = server.client.ask("HGET", ReservedKeys.REPLICATION, field);
+        // The state may be evicted at the moment. Its backup has the same fields.
+        return (value instanceof Value.Text
+                        ? value
+                        : server.client.ask("HGET", ReservedKeys.REPLICATION + ":floors", field))
+                .toString();
     }
 
     private void scan(Server server, long budget) {

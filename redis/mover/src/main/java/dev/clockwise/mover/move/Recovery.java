@@ -3,12 +3,12 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Sides;
-import dev.clockwise.router.fleet.KeyShares;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.Refill;
+import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Outage;
 import dev.clockwise.topology.document.Replication;
@@ -112,7 +112,7 @@ final class Recovery {
                     != null) {
                 continue;
             }
-            Member best = set.dataOf(Objects.requireNonNull(set.bestCopy()));
+            Member best = set.entryOf(Objects.requireNonNull(set.bestCopy()));
             Outage outage = set.outage();
             if (best.missing() == Member.Missing.ALL) {
                 gone++;

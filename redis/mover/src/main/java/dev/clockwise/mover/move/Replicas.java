@@ -130,7 +130,8 @@ final class Replicas {
             throw switch (failed.kind()) {
                 case NEWER ->
                     MoveException.retryable("a server has seen a newer topology (" + failed.text()
-                            + "); if it comes from another fleet, send it DEL " + ReservedKeys.REPLICATION + " "
+                            + "); only if clockwise topology history lacks that version, the server is from another fleet: then send it DEL "
+                            + ReservedKeys.REPLICATION + " "
                             + ReservedKeys.REPLICATION + ":floors");
                 case REFUSED -> new MoveException(subject + failed.text());
                 default -> MoveException.retryable(subject + failed.text());

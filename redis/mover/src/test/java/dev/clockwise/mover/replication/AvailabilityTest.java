@@ -11,8 +11,10 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Member.State;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +118,32 @@ class AvailabilityTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void nodesRejoinWhileTheLastInSyncNodeStaysSilent() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            String key = fleet.keyAt("k", "a", "b");
+            client.ask("SET " + key + " 1");
+            for (String id : List.of("a", "b")) {
+                fleet.server(id).signal("STOP");
+                fleet.awaitState(id, State.OUT_OF_SYNC);
+            }
+            fleet.server("c").signal("STOP");
+            try {
+                await(() -> String.valueOf(fleet.router.router().replication().problem())
+                        .contains("reaches 0 of 1"));
+                fleet.server("a").signal("CONT");
+                fleet.server("b").signal("CONT");
+
+                await(() -> client.ask("GET " + key).equals(bulk("1")));
+                assertThat(client.ask("INCR " + key)).isEqualTo(":2\r\n");
+            } finally {
+                fleet.server("c").signal("CONT");
+            }
+        }
+    }
+
     /** A router of release 1.0 polls like any other, and reports nothing. */
     @Test
     @Tag("long")
@@ -123,6 +151,7 @@ class AvailabilityTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
             try (TestClient oldRouter = fleet.server("c").connect()) {
                 oldRouter.ask("CLIENT SETNAME old/0123abcd,version:1");
+                await(() -> oldRouter.ask("CLIENT INFO").matches("(?s).* age=[2-9].*"));
                 fleet.kill("a");
                 fleet.awaitState("a", State.OUT_OF_SYNC);
                 fleet.kill("b");
@@ -198,11 +227,13 @@ class AvailabilityTest {
                 costly.send("LCS", key, key);
                 single.send("GET", key);
                 single.send("STRLEN", key);
-                split.send("MGET", other, key);
+                split.send(Stream.concat(Stream.of("MGET", other), Collections.nCopies(600, key).stream())
+                        .toArray(String[]::new));
 
                 assertThat(new String(single.read(), ISO_8859_1)).isEqualTo(bulk("1"));
                 assertThat(new String(single.read(), ISO_8859_1)).isEqualTo(":1\r\n");
-                assertThat(new String(split.read(), ISO_8859_1)).isEqualTo("*2\r\n" + bulk("2") + bulk("1"));
+                assertThat(new String(split.read(), ISO_8859_1))
+                        .isEqualTo("*601\r\n" + bulk("2") + bulk("1").repeat(600));
                 assertThat(new String(costly.read(), ISO_8859_1)).startsWith("-");
                 assertThat(fleet.at("b", "INFO commandstats")).doesNotContain("cmdstat_lcs");
             } finally {

@@ -253,6 +253,9 @@ class FailoverTest {
             fleet.start("a", "--dir", disks.resolve("a").toString());
             fleet.start("b");
             fleet.start("c", "--dir", disks.resolve("c").toString());
+            try (TestClient client = fleet.router.talk()) {
+                await(() -> client.ask("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
+            }
             // A survey gives the empty node an incarnation. That must not make it look like one with data.
             fleet.withMover(Mover::surveyLoss);
             fleet.snapshot("b", Files.createDirectory(disks.resolve("empty")));

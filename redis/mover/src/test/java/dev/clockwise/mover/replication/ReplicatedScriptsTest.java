@@ -78,6 +78,9 @@ class ReplicatedScriptsTest {
                 "\nredis.call('NOSUCH')",
                 "\nredis.call()",
                 "\nerror('mine')",
+                "\nerror('100% \\0 cut')",
+                "\nreturn redis.call(nil)",
+                "return redis.pcall('bogus', 'x')",
                 "\nerror({err = 'MINE thrown'})",
                 "\nlocal t = nil\nreturn t.field",
                 "\nreturn unknownGlobal",
@@ -133,6 +136,31 @@ class ReplicatedScriptsTest {
                     .contains("late");
             assertThat(atReplica("{q}", "EXISTS {q}job1 {q}job2")).isEqualTo(":0\r\n");
             assertThat(atReplica("{q}", "KEYS {q}*,;")).startsWith("*1\r\n");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"error()", "error('zero \\0 byte')", "error({})", "error(7)"})
+    void writesBeforeAnyKindOfErrorAreReplicated(String failure) throws IOException {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0) || failure.contains("'"), "6.2 handles only texts as errors");
+        try (TestClient client = fleet.router.talk()) {
+            String script = "redis.call('MSET', '{e}one', ARGV[1], '{e} +%', ARGV[1]) " + failure;
+
+            assertThat(ask(client, "EVAL", script, "1", "{e}", failure)).startsWith("-");
+            try (TestClient replica = fleet.server(fleet.holders("{e}").get(1)).connect()) {
+                assertThat(ask(replica, "MGET", "{e}one", "{e} +%"))
+                        .isEqualTo("*2\r\n" + bulk(failure).repeat(2));
+            }
+        }
+    }
+
+    @Test
+    void manyUndeclaredKeysAreCopiedWithinTheRoutersBound() throws IOException {
+        try (TestClient client = fleet.router.talk()) {
+            String script = "for i = 1, 5000 do redis.call('SET', '{many}' .. i, i) end";
+
+            assertThat(ask(client, "EVAL", script, "1", "{many}")).isEqualTo("$-1\r\n");
+            assertThat(atReplica("{many}", "KEYS {many}*")).startsWith("*5000\r\n");
         }
     }
 

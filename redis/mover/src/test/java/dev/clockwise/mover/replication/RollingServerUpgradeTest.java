@@ -115,7 +115,7 @@ class RollingServerUpgradeTest {
 
             assertThat(ask(client, "EVAL", "return redis.call('HEXPIRE', KEYS[1], 100, 'FIELDS', 1, 'f')", "1", key))
                     .startsWith("-OUTCOMEUNKNOWN")
-                    .contains("node \"b\"", "cannot store a value that needs HPEXPIRE");
+                    .contains("node \"b\"", "cannot store key " + key + ", which needs HPEXPIRE");
             assertThat(fleet.at("b", "HGET " + key + " f")).isEqualTo(bulk("old"));
 
             assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");

@@ -38,6 +38,7 @@ final class Session {
     private @Nullable List<Command> transaction;
     private @Nullable Command blocked;
     private long blocks;
+    private final long openedAt;
     private long usedAt;
 
     /** What is queued for a stalled program. Each message stands for many writes. */
@@ -48,6 +49,7 @@ final class Session {
 
     Session(World world, Tampering sabotage, Wire wire) {
         this.world = world;
+        this.openedAt = world.nanoTime();
         this.sabotage = sabotage;
         this.wire = wire;
         this.server = wire.server;
@@ -127,7 +129,8 @@ final class Session {
     static String list(List<Session> sessions) {
         return Resp.text(sessions.stream()
                 .map(each -> "id=" + each.id + " addr=" + each.wire + " name=" + each.name + " flags="
-                        + (each.tracking == Tracking.OFF ? "N" : "t") + " idle="
+                        + (each.tracking == Tracking.OFF ? "N" : "t") + " age="
+                        + (each.world.nanoTime() - each.openedAt) / World.SECONDS + " idle="
                         + (each.world.nanoTime() - each.usedAt) / World.SECONDS + " omem=" + each.queuedBytes + "\n")
                 .collect(Collectors.joining()));
     }

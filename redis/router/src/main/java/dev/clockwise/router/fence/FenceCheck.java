@@ -167,7 +167,7 @@ final class FenceCheck {
             handshake.refuse("it has lost its fence, and the store of the topology cannot be read:"
                     + " new connections wait for the store, because keys may have moved");
         } else {
-            CompletableFuture<?> unused = write(0).thenCompose(written -> fencing.unreadableVersion())
+            CompletableFuture<?> unused = write(0).thenCompose(written -> fencing.highestFenceIfUnreadable())
                     .thenAccept(known -> fencing.fencedAt(handshake, Math.max(fence, known)));
         }
     }

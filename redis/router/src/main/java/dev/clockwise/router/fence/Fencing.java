@@ -81,7 +81,7 @@ public final class Fencing implements Handshake.Step {
      * Returns the highest fence that was found, if the source cannot be read; 0 otherwise. A server that has lost its fence
      * must not let in a router that knows of a newer version. If the source can be read, that fence may have been false.
      */
-    CompletableFuture<Long> unreadableVersion() {
+    CompletableFuture<Long> highestFenceIfUnreadable() {
         return highestFence.get() == 0
                 ? CompletableFuture.completedFuture(0L)
                 : version(source.read()).handle((version, problem) -> problem == null ? 0 : highestFence.get());

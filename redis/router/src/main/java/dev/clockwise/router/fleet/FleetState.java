@@ -144,6 +144,15 @@ final class FleetState {
         }
     }
 
+    /** A new cause reaches the clients' errors, but does not make commands wait again. */
+    private synchronized void unreachable(String server, Object loop, String why) {
+        String before = reachability.cause(server);
+        reach(known -> known.refused(server, loop, why));
+        if (before != null && !before.equals(why)) {
+            showReach();
+        }
+    }
+
     private void showReach() {
         if (table.membership() != null) {
             show(table);
@@ -204,7 +213,7 @@ final class FleetState {
 
             @Override
             public void refused(Node node, String why) {
-                reach(known -> known.refused(MovingKeys.server(node), this, why));
+                unreachable(MovingKeys.server(node), this, why);
                 report(node, first ? health -> health.failed(why) : health -> health.broke(why));
                 reportJoiner(node, why);
             }

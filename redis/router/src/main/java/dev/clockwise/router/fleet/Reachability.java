@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the {@link Reach} of a router from its event loops. Not thread-safe. */
 final class Reachability {
@@ -20,6 +21,12 @@ final class Reachability {
     boolean refused(String server, Object loop, String why) {
         refusing.computeIfAbsent(server, none -> new HashSet<>()).add(loop);
         return causes.put(server, why) == null;
+    }
+
+    /** Returns why a server is unreachable; null if it is reachable. */
+    @Nullable
+    String cause(String server) {
+        return causes.get(server);
     }
 
     /** Returns whether the server was unreachable, and no longer is. */

@@ -139,12 +139,12 @@ public final class ReplicaSet {
     public @Nullable Holder bestCopy() {
         return Arrays.stream(holders, 0, present)
                 .filter(Holder::takesWrites)
-                .max(Comparator.comparing(this::dataOf, BY_RECENCY))
+                .max(Comparator.comparing(this::entryOf, BY_RECENCY))
                 .orElse(null);
     }
 
     /** Returns the entry that tells how current a holder's copy of this key is. */
-    public Member dataOf(Holder holder) {
+    public Member entryOf(Holder holder) {
         return outage == null
                 ? holder.member()
                 : outage.member(holder.member().id()).orElseThrow();

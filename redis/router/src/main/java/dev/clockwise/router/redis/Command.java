@@ -32,9 +32,9 @@ final class Command {
     long blockedAt;
     /** When a move began to hold it, in nanoseconds. */
     OptionalLong heldAt = OptionalLong.empty();
-    /** Why it could not be sent. That is its reply, if it cannot be retried in order. */
+    /** Why its first attempt failed. That is its reply, if it cannot be retried in order. */
     @Nullable
-    Failure unsent;
+    Failure firstFailure;
 
     /** The node that left this read unanswered, so that another copy is asked. */
     Node failedAt = Node.NONE;

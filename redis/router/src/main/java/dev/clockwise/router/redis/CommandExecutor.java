@@ -128,7 +128,7 @@ final class CommandExecutor {
                 request.release();
             }
         }
-        if (command.unsent == null) {
+        if (command.firstFailure == null) {
             request.trim(); // nobody counts its index while it is in flight
         }
         if (command.heldAt.isPresent()) {
@@ -176,6 +176,7 @@ final class CommandExecutor {
         command.send(
                 node,
                 new ScriptCall(
+                        replicated.scripts,
                         command,
                         node,
                         replicated.wrap(Objects.requireNonNull(table.membership()), command.spec, command.request),
@@ -339,13 +340,16 @@ final class CommandExecutor {
         boolean atOtherCopy = failure.kind() != Failure.Kind.OVERLOADED && mayFailOver(command, table);
         boolean repeatable = failure.kind() == Failure.Kind.DOWN
                 || (table.membership() != null && command.spec.kind() == CommandKind.READ && !failure.isTimeout());
-        if (command.unsent != null
+        if (atOtherCopy) {
+            command.request.restoreArguments();
+        }
+        if (command.firstFailure != null
                 || !command.request.hasArguments()
                 || loop.isClosed()
                 || !(atOtherCopy || (repeatable && loop.isOutdated(table)))) {
             return false;
         }
-        command.unsent = failure;
+        command.firstFailure = failure;
         command.failedAt = atOtherCopy ? node : Node.NONE;
         retry(command);
         return true;
@@ -365,7 +369,7 @@ final class CommandExecutor {
                 && !UNBOUNDED_READS.contains(spec.name());
     }
 
-    /** Plans a command again that was surely not carried out. The caller keeps its reference to the request. */
+    /** Plans a command again that was not carried out, or that only reads. The caller keeps its reference to the request. */
     void retry(Command command) {
         command.pending.removeGate();
         keep(command);
@@ -424,9 +428,9 @@ final class CommandExecutor {
             // Reads may pass each other.
             boolean overtaken = client.lastCommand - command.number != --behind
                     && (table.membership() == null || client.lastWrite >= command.number);
-            if (command.unsent != null && overtaken) {
+            if (command.firstFailure != null && overtaken) {
                 command.request.release();
-                command.pending.error(command.unsent.error());
+                command.pending.error(command.firstFailure.error());
             } else if (command.pending.isDropped() || waiting.containsKey(client)) {
                 keep(command);
                 command.request.release();

@@ -10,7 +10,6 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.redis.Transaction.Queued;
-import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.Treatment;
@@ -159,7 +158,7 @@ final class Exec extends RelayedCall {
 
     private ByteBuf unwrapped(ByteBuf arrived) {
         List<byte[]> written = new ArrayList<>();
-        ByteBuf reply = ScriptWrapper.unwrap(arrived, written);
+        ByteBuf reply = replicated.scripts.unwrap(client, arrived, true, written);
         copies.add(to, replicated.scripts.copyable(copies.table, to.node(), written));
         return reply;
     }

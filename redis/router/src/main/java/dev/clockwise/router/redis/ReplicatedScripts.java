@@ -8,6 +8,8 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.replication.Link;
 import dev.clockwise.router.replication.NodeScript;
 import dev.clockwise.router.replication.ScriptCatalog;
@@ -171,6 +173,30 @@ final class ReplicatedScripts {
         return words;
     }
 
+    /**
+     * Like {@link ScriptWrapper#unwrap}. A reply that was too large to be read has taken the undeclared keys with it, so a
+     * script that may write must not be reported as carried out.
+     */
+    ByteBuf unwrap(RedisClient client, ByteBuf reply, boolean mayWrite, List<byte[]> written) {
+        if (!mayWrite
+                || !RedisProtocol.isError(reply)
+                || !reply.toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE the router")) {
+            return ScriptWrapper.unwrap(reply, written);
+        }
+        reply.release();
+        String problem = "the reply of a script was too large for the router, so any undeclared keys that it wrote are"
+                + " not replicated: let it return less, or raise -Xmx, and run clockwise audit --repair";
+        warn(problem);
+        return client.session().error(Failure.Kind.UNKNOWN.code() + " " + problem);
+    }
+
+    private void warn(String problem) {
+        if (loop.nanoTime() - nextLogAt >= 0) {
+            nextLogAt = loop.nanoTime() + LOG_INTERVAL_NANOS;
+            LOG.warn("{}", problem);
+        }
+    }
+
     /** Returns the undeclared keys that can be copied from the node at which a script wrote them. It logs any other. */
     List<byte[]> copyable(RoutingTable table, Node node, List<byte[]> written) {
         List<byte[]> keys = new ArrayList<>();
@@ -178,13 +204,11 @@ final class ReplicatedScripts {
             if (!ReservedKeys.has(key)
                     && Endpoint.of(Planner.ownerOf(table, key)).equals(Endpoint.of(node))) {
                 keys.add(key);
-            } else if (loop.nanoTime() - nextLogAt >= 0) {
-                nextLogAt = loop.nanoTime() + LOG_INTERVAL_NANOS;
-                LOG.warn(
-                        "a script at node {} wrote key {}, which belongs to another node, so it is not replicated and"
-                                + " other commands do not find it: give it the hash tag of the script's keys",
-                        node.quotedId(),
-                        Wording.key(key, 0, key.length));
+            } else {
+                warn(
+                        "a script at node " + node.quotedId() + " used key " + Wording.key(key, 0, key.length)
+                                + ", which belongs to another node, so a write to it is not replicated and other commands do not"
+                                + " find it: use a placement with hash tags or tag prefixes, and one tag for all keys of a script");
             }
         }
         return keys;

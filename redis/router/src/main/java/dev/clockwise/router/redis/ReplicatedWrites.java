@@ -21,7 +21,9 @@ import dev.clockwise.wire.resp.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +38,8 @@ final class ReplicatedWrites {
 
     /** Copies end much sooner. */
     private static final long MOST_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    private static final int KEYS_PER_PAGE = 1024;
 
     final Replicator replicator;
 
@@ -113,10 +117,9 @@ final class ReplicatedWrites {
         keys.forEach(key -> replicator.copyBehind(connection, under, key, write));
         Replicator.Run run = replicator.enter(connection, under);
         return written -> {
-            for (byte[] key : scripts.copyable(table, node, written)) {
-                write.open++;
-                replicator.copyAfter(run, key, write);
-            }
+            write.copyInPages(scripts.copyable(table, node, written).stream()
+                    .map(key -> new DeferredKey(run, key))
+                    .iterator());
             write.copied(under.section().tolerated());
         };
     }
@@ -138,13 +141,18 @@ final class ReplicatedWrites {
         }
     }
 
+    /** A key that is copied after its command has its reply. */
+    private record DeferredKey(
+            Replicator.Run run,
+            @SuppressWarnings("ArrayRecordComponent") byte[] key) {}
+
     /** The copies of one reply whose commands run on connections of their own. It does nothing without replication. */
     final class DeferredCopies {
         final RoutingTable table;
         private final RedisClient client;
         private final PendingReply pending;
         private final Map<NodeConnection, Replicator.Run> runs = new HashMap<>();
-        private final List<Consumer<Write>> copies = new ArrayList<>();
+        private final List<DeferredKey> copies = new ArrayList<>();
 
         private DeferredCopies(RedisClient client, PendingReply pending, RoutingTable table) {
             this.client = client;
@@ -157,7 +165,7 @@ final class ReplicatedWrites {
             Membership under = table.membership();
             if (under != null) {
                 Replicator.Run run = runs.computeIfAbsent(connection, unused -> replicator.enter(connection, under));
-                keys.forEach(key -> copies.add(write -> replicator.copyAfter(run, key, write)));
+                keys.forEach(key -> copies.add(new DeferredKey(run, key)));
             }
             return this;
         }
@@ -166,8 +174,7 @@ final class ReplicatedWrites {
         void start() {
             Membership under = table.membership();
             if (under != null && !copies.isEmpty()) {
-                Write write = new Write(client, pending, under, copies.size(), false);
-                copies.forEach(copy -> copy.accept(write));
+                new Write(client, pending, under, 0, false).copyInPages(copies.iterator());
             }
         }
     }
@@ -228,6 +235,7 @@ final class ReplicatedWrites {
         private int open;
         private int replicas = Integer.MAX_VALUE;
         private @Nullable String error;
+        private Iterator<DeferredKey> remaining = Collections.emptyIterator();
 
         Write(RedisClient client, PendingReply pending, Membership under, int keys, boolean read) {
             this.receipts = client.receipts;
@@ -240,10 +248,23 @@ final class ReplicatedWrites {
             }
         }
 
+        /** Adds keys. A script can write any number, so only one page of them is copied at a time. */
+        void copyInPages(Iterator<DeferredKey> keys) {
+            remaining = keys;
+            for (int i = 0; i < KEYS_PER_PAGE && keys.hasNext(); i++) {
+                DeferredKey next = keys.next();
+                open++;
+                replicator.copyAfter(next.run(), next.key(), this);
+            }
+        }
+
         @Override
         public void copied(int inSync) {
             replicas = Math.min(replicas, inSync);
-            if (--open > 0) {
+            if (--open == 0) {
+                copyInPages(remaining);
+            }
+            if (open > 0) {
                 return;
             }
             if (!read) {

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 
 /** A wrapped script on its way to a node. The client gets the reply that its own script would have given. Used in one event loop. */
 final class ScriptCall extends RelayedCall {
+    private final ReplicatedScripts scripts;
     private final Command command;
     private final Node node;
     private final String clientSha;
@@ -33,12 +34,14 @@ final class ScriptCall extends RelayedCall {
      * @param retry plans the command again after a failure, and returns whether it did
      */
     ScriptCall(
+            ReplicatedScripts scripts,
             Command command,
             Node node,
             ReplicatedScripts.Rewritten script,
             Consumer<List<byte[]>> onWritten,
             Predicate<Failure> retry) {
         super(command.pending, script.frame(), command.spec.kind() == CommandKind.READ);
+        this.scripts = scripts;
         this.command = command;
         this.node = node;
         this.clientSha = script.clientSha();
@@ -50,7 +53,7 @@ final class ScriptCall extends RelayedCall {
     @Override
     protected void answered(ByteBuf wrappedReply) {
         List<byte[]> written = new ArrayList<>();
-        ByteBuf reply = ScriptWrapper.unwrap(wrappedReply, written);
+        ByteBuf reply = scripts.unwrap(command.client, wrappedReply, command.spec.kind() != CommandKind.READ, written);
         onWritten.accept(written);
         if (RedisProtocol.isError(reply)) {
             String error = ScriptWrapper.withSha(reply.toString(StandardCharsets.ISO_8859_1), clientSha);

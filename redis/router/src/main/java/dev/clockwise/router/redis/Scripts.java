@@ -169,7 +169,7 @@ final class Scripts implements TableWatcher {
         Set<Node> returned = new HashSet<>(now.serving());
         before.serving().forEach(returned::remove);
         List<Node> joined = now.activeOrJoining().stream()
-                .filter(node -> !needsScripts(node)
+                .filter(node -> !isInUse(node)
                         || beginsReplication(now)
                         || (returned.contains(node) && now.membership() != null))
                 .toList();
@@ -179,12 +179,12 @@ final class Scripts implements TableWatcher {
         joined.forEach(node -> carryUntilDone(before, node));
     }
 
-    private boolean needsScripts(Node node) {
+    private boolean isInUse(Node node) {
         return present.uses(node);
     }
 
     private void carryUntilDone(RoutingTable before, Node node) {
-        if (needsScripts(node) && !loop.isClosed()) {
+        if (isInUse(node) && !loop.isClosed()) {
             CompletableFuture<?> unused = carry(before, node, present.membership() != null)
                     .whenComplete((done, problem) -> {
                         if (problem != null) {
@@ -249,7 +249,7 @@ final class Scripts implements TableWatcher {
                 }
                 if (codes.size() == 1 && its == null) {
                     lacking.addAll(codes.keySet());
-                } else if (codes.size() > 1 && needsScripts(to)) { // A table on its way comes here again.
+                } else if (codes.size() > 1 && isInUse(to)) { // A table on its way comes here again.
                     LOG.warn(
                             "library '{}' has different code at nodes {}, so node {} {}: send FUNCTION LOAD REPLACE"
                                     + " with the right code through the router",
@@ -270,7 +270,7 @@ final class Scripts implements TableWatcher {
         connection.close();
         return list.thenApply(Scripts::code).exceptionally(problem -> {
             InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
-            if (mayPass(failed) && needsScripts(from)) {
+            if (mayPass(failed) && isInUse(from)) {
                 throw failed;
             }
             if (!failed.error().startsWith("ERR unknown")) { // Redis 6.2 has no functions

@@ -11,6 +11,7 @@ import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Wording;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,15 +92,20 @@ final class Failover {
                         .isPresent();
     }
 
+    private boolean mostMachinesAnswer(Membership under, Collection<Holder> nodes) {
+        return 2
+                        * nodes.stream()
+                                .filter(holder -> isMachineReachable(under, holder))
+                                .count()
+                >= nodes.size();
+    }
+
     private void failOver(Membership under, List<Holder> down) {
         List<Holder> inSync = under.holders().stream().filter(Holder::isInSync).toList();
         long reached = inSync.stream().filter(under::reaches).count();
         boolean majority = 2 * reached >= inSync.size();
-        if (2
-                        * inSync.stream()
-                                .filter(holder -> isMachineReachable(under, holder))
-                                .count()
-                < inSync.size()) {
+        // Nodes that are out of sync count too, or the last in-sync node could never be failed over.
+        if (!mostMachinesAnswer(under, inSync) && !mostMachinesAnswer(under, under.holders())) {
             proposals.report("this router reaches " + reached + " of " + inSync.size() + " in-sync nodes, so it may be"
                     + " in a minority partition, and fails none over: check its network, or start the nodes");
         } else if (under.section().replicas() == 1
@@ -124,8 +130,10 @@ final class Failover {
             if (loop.options().replication().lostKeys() == LostKeys.MISS && !restarted.isEmpty()) {
                 publish(under, restarted);
             } else {
-                proposals.report("no node is left that this router can use: start the nodes, and run clockwise recover"
-                        + " if they have restarted");
+                proposals.report(
+                        restarted.isEmpty()
+                                ? "this router reaches no node: check its network, or start the nodes"
+                                : "no node is left with its data, because they have restarted or are down: start all nodes, and run clockwise recover");
             }
         } else if (!confirming) {
             confirming = true;
@@ -150,13 +158,13 @@ final class Failover {
         List<Holder> agreed = down.stream()
                 .filter(holder -> routers.reaching(holder.server()).isEmpty())
                 .toList();
-        Optional<Holder> harmless = down.stream()
+        Optional<Holder> withoutOutage = down.stream()
                 .filter(holder -> majority && !beginsOutage(under, List.of(holder)))
                 .findFirst();
         if (!agreed.isEmpty() && outdated.isEmpty()) {
             publish(under, agreed);
-        } else if (harmless.isPresent()) {
-            publish(under, List.of(harmless.get()));
+        } else if (withoutOutage.isPresent()) {
+            publish(under, List.of(withoutOutage.get()));
         } else if (isUnreachableFor(down.get(0), REPORT_DELAY_NANOS)) {
             proposals.report(describe(under, down, "down")
                     + ", and a failover could make keys unavailable, so it waits for router "

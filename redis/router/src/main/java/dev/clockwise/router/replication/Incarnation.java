@@ -54,7 +54,8 @@ public record Incarnation(String name, String previous, int dumpFormat) {
     static CompletableFuture<Integer> dumpFormat(Link link) {
         return link.ask("DUMP", ReservedKeys.REPLICATION).thenApply(reply -> {
             if (!(reply instanceof Value.Text payload)) {
-                throw StepException.lost();
+                throw new StepException(
+                        StepException.Kind.EVICTED, "the state of replication was evicted or flushed just now");
             }
             byte[] bytes = payload.bytes();
             return Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER])

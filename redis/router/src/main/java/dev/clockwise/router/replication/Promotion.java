@@ -148,7 +148,8 @@ final class Promotion {
     private void publishRefilled(Membership under, List<Member> joining, Refill refill) {
         if (joining.isEmpty()) {
             Replication section = under.section().withPromoted(under.revision().topology(), under.version() + 1, true);
-            proposals.propose(under, section, "the keys that lost every copy are deleted", () -> {});
+            proposals.propose(
+                    under, section, "keys without an in-sync copy are served again" + deletions(refill), () -> {});
             return;
         }
         proposals.propose(
@@ -157,8 +158,14 @@ final class Promotion {
                         .withNotInSync(
                                 member -> member.isJoining() ? member.withState(Member.State.PROMOTING) : member),
                 names(joining) + " got " + Wording.plural(refill.keys(), "key")
-                        + (refill.wasHinted() ? " by hinted handoff" : " by a full refill"),
+                        + (refill.wasHinted() ? " by hinted handoff" : " by a full refill") + deletions(refill),
                 meter.refills::increment);
+    }
+
+    private static String deletions(Refill refill) {
+        return refill.deleted() == 0
+                ? ""
+                : "; deleted " + Wording.plural(refill.deleted(), "old copy", "old copies") + " of lost keys";
     }
 
     /** A joining node that refuses copies would fail the clients' writes too, and keep other nodes from joining. */
@@ -233,9 +240,7 @@ final class Promotion {
         proposals.propose(
                 under,
                 under.section().withPromoted(under.revision().topology(), under.version() + 1, deleted),
-                names(joining)
-                        + (joining.size() == 1 ? " is in sync" : " are in sync")
-                        + (deleted && under.mayLackCopies() ? "; keys that lost every copy are deleted" : ""),
+                names(joining) + (joining.size() == 1 ? " is in sync" : " are in sync"),
                 () -> {});
     }
 

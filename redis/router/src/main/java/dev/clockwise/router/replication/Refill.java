@@ -58,7 +58,7 @@ public final class Refill {
 
     private final Membership under;
     private final OnLoss onLoss;
-    private final ServerTraits traits = new ServerTraits();
+    private final ServerConditions conditions = new ServerConditions();
     private final Function<Holder, Link> connector;
     private final Pace pace;
     private final Map<String, Link> links = new HashMap<>();
@@ -68,6 +68,7 @@ public final class Refill {
     private final AtomicLong scanned = new AtomicLong();
     private final CompletableFuture<Void> result = new CompletableFuture<>();
     private long pages;
+    private long deleted;
     private boolean hinted;
 
     /** {@code connector} is asked once for each server. Its links must not reconnect. */
@@ -91,6 +92,11 @@ public final class Refill {
     /** So many keys were looked at. Thread-safe. */
     public long scanned() {
         return scanned.get();
+    }
+
+    /** Returns how many old copies of lost keys were deleted. */
+    long deleted() {
+        return deleted;
     }
 
     /** Whether the hints were enough. */
@@ -222,6 +228,7 @@ public final class Refill {
             set.load(under, due.get(i));
             if (source() == null) {
                 lost.add(due.get(i));
+                deleted++;
             }
         }
         return lost.isEmpty()
@@ -254,7 +261,7 @@ public final class Refill {
             }
         }
         bySource.forEach((source, items) ->
-                new Transfer(under, source, this::link, set, refilledOnly, traits).run(link(source), items));
+                new Transfer(under, source, this::link, set, refilledOnly, conditions).run(link(source), items));
         List<Key> all = bySource.values().stream().flatMap(List::stream).toList();
         return Stages.all(all.stream().map(each -> each.size).toList()).thenCompose(done -> {
             long size = all.stream()

@@ -32,13 +32,14 @@ final class Rejoin {
     private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A node that fails again so soon after it has joined must wait twice as long. */
+    /** A node that fails again before it is in sync, or so soon after, must wait twice as long. */
     private static final long RELAPSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** What is known of a node that has been out of sync. */
     private static final class Absence {
 
         boolean out;
+        boolean inSync = true;
         long wait = FIRST_WAIT_NANOS;
         long changedAt;
     }
@@ -131,10 +132,14 @@ final class Rejoin {
         }
         if (absence != null && absence.out != out) {
             if (out) {
-                boolean relapse = now - absence.changedAt < RELAPSE_NANOS;
+                boolean relapse = !absence.inSync || now - absence.changedAt < RELAPSE_NANOS;
                 absence.wait = relapse ? Math.min(2 * absence.wait, LONGEST_WAIT_NANOS) : FIRST_WAIT_NANOS;
             }
             absence.out = out;
+            absence.changedAt = now;
+        }
+        if (absence != null && absence.inSync != holder.isInSync()) {
+            absence.inSync = holder.isInSync();
             absence.changedAt = now;
         }
         return absence;

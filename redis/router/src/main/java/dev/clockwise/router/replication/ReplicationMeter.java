@@ -19,7 +19,7 @@ public final class ReplicationMeter {
     /** The last report of each node, by its id. */
     final Map<String, NodeScript.Report> reports = new ConcurrentHashMap<>();
 
-    final ServerTraits traits = new ServerTraits();
+    final ServerConditions conditions = new ServerConditions();
 
     volatile @Nullable String problem;
 

@@ -118,11 +118,11 @@ public final class Replicator implements TableWatcher {
 
     /** Returns a replica of one of these keys that is at its {@code maxmemory}; null if there is none. */
     public @Nullable Holder fullReplica(Membership under, List<byte[]> keys) {
-        for (int k = 0; k < keys.size() && meter.traits.isAnyFull(); k++) {
+        for (int k = 0; k < keys.size() && meter.conditions.isAnyFull(); k++) {
             set.load(under, keys.get(k));
             for (int i = 0; i < set.size(); i++) {
                 Holder holder = set.holder(i);
-                if (holder.takesWrites() && !holder.equals(set.primary()) && meter.traits.isFull(holder)) {
+                if (holder.takesWrites() && !holder.equals(set.primary()) && meter.conditions.isFull(holder)) {
                     return holder;
                 }
             }
@@ -211,7 +211,7 @@ public final class Replicator implements TableWatcher {
 
     private void take(Batch batch) {
         Membership under = batch.run().under();
-        new Transfer(under, batch.run().primary(), target -> link(under, target), set, false, meter.traits)
+        new Transfer(under, batch.run().primary(), target -> link(under, target), set, false, meter.conditions)
                 .run(
                         Link.over(batch.connection()::send),
                         new ArrayList<>(batch.slots().values()));

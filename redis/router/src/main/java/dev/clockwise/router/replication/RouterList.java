@@ -14,46 +14,59 @@ import java.util.stream.Collectors;
  * The live routers that are connected to one server. Immutable.
  *
  * @param versions for the name of each router, the highest version of its connections
- * @param unreachable for each router that reports it, the servers that it cannot reach. Release 1.0 does not report
+ * @param unreachable for each router that reports it, the servers that it cannot reach
+ * @param outdated the routers of release 1.0: they have been connected for a while, and do not report
  */
-public record RouterList(Map<String, Long> versions, Map<String, List<String>> unreachable) {
+public record RouterList(Map<String, Long> versions, Map<String, List<String>> unreachable, List<String> outdated) {
+    /** A current router has reported by the time that its connection is this old. */
+    private static final int FIRST_POLL_SECONDS = 2;
+
     /** Routers poll each server every second. A server keeps the connections of a dead machine for minutes. */
     private static final int MAX_IDLE_SECONDS = 3;
 
-    private static final Pattern NAMED = Pattern.compile(" name=(\\S+),version:(\\d{1,19}) .*?\\bidle=(\\d{1,18})");
+    private static final Pattern NAMED =
+            Pattern.compile(" name=(\\S+),version:(\\d{1,19}) .*?\\bage=(\\d{1,18}) idle=(\\d{1,18})");
+
+    private record Connection(String router, long version, long ageSeconds) {}
 
     /** Reads the list at a server. */
     public static CompletableFuture<RouterList> at(Link link) {
-        return versionsAt(link).thenCombine(NodeScript.routers(link), (versions, reports) -> {
+        return connections(link).thenCombine(NodeScript.routers(link), (connections, reports) -> {
             Map<String, List<String>> unreachable = new HashMap<>();
             for (Value report : ((Value.Values) reports).values()) {
                 List<Value> parts = ((Value.Values) report).values();
                 unreachable.put(
                         parts.get(0).toString(), List.of(parts.get(1).toString().split(" ", -1)));
             }
-            return new RouterList(versions, unreachable);
+            List<String> outdated = connections.stream()
+                    .filter(each -> each.ageSeconds() >= FIRST_POLL_SECONDS && !unreachable.containsKey(each.router()))
+                    .map(Connection::router)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            return new RouterList(versions(connections), unreachable, outdated);
         });
     }
 
     /** Reads only {@link #versions}. */
     static CompletableFuture<Map<String, Long>> versionsAt(Link link) {
+        return connections(link).thenApply(RouterList::versions);
+    }
+
+    private static CompletableFuture<List<Connection>> connections(Link link) {
         return link.ask("CLIENT", "LIST")
                 .thenApply(clients -> NAMED.matcher(clients.toString())
                         .results()
                         .filter(found -> !found.group(1).startsWith(Role.MOVER_NAME)
-                                && Long.parseLong(found.group(3)) <= MAX_IDLE_SECONDS)
-                        .collect(Collectors.toMap(
-                                found -> found.group(1),
-                                found -> Long.parseUnsignedLong(found.group(2)),
-                                Math::max,
-                                TreeMap::new)));
+                                && Long.parseLong(found.group(4)) <= MAX_IDLE_SECONDS)
+                        .map(found -> new Connection(
+                                found.group(1), Long.parseUnsignedLong(found.group(2)), Long.parseLong(found.group(3))))
+                        .toList());
     }
 
-    /** Returns the routers of release 1.0. A newer one is among them only until its first poll. */
-    public List<String> outdated() {
-        return versions.keySet().stream()
-                .filter(router -> !unreachable.containsKey(router))
-                .toList();
+    private static Map<String, Long> versions(List<Connection> connections) {
+        return connections.stream()
+                .collect(Collectors.toMap(Connection::router, Connection::version, Math::max, TreeMap::new));
     }
 
     /** Returns the routers that report that they reach a server. */

@@ -5,12 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.util.HexFormat;
+import java.net.URLDecoder;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Wraps a client's Lua script so that it reports the undeclared keys that it writes, and removes that report from replies.
@@ -25,8 +24,8 @@ public final class ScriptWrapper {
 
     private static final byte[] TOKEN_BYTES = TOKEN.getBytes(ISO_8859_1);
 
-    /** The client's SHA, the number of the script's last line, the line of an error, and the keys in hexadecimal. */
-    private static final Pattern NOTE = Pattern.compile(TOKEN + "([0-9a-f]{40}):(\\d{1,9}):(\\d{1,9})([0-9a-f,]*+);");
+    /** The client's SHA, the number of the script's last line, the line of an error, and the keys in percent-encoding. */
+    private static final Pattern NOTE = Pattern.compile(TOKEN + "([0-9a-f]{40}):(\\d{1,9}):(\\d{1,9})([^;]*+);");
 
     private static final Pattern SHA_IN_ERROR = Pattern.compile("(?<=script: |call to f_)[0-9a-f]{40}");
     private static final Pattern LINE_IN_ERROR = Pattern.compile("(?<=user_script: ?)\\d{1,9}");
@@ -48,7 +47,7 @@ public final class ScriptWrapper {
         int copied = shebang.lookingAt() ? shebang.end() : 0;
         int line = copied == 0 ? 1 : 2;
         StringBuilder out = new StringBuilder(text.substring(0, copied))
-                .append("local __line local function __script(redis, server, ...) ");
+                .append("local __line, redis, server local function __script(...) ");
         for (Matcher token = LUA_TOKEN.matcher(text).region(copied, text.length()); token.find(); ) {
             if (token.group().equals("return")) {
                 String before = text.substring(copied, token.start());
@@ -89,10 +88,14 @@ public final class ScriptWrapper {
         StringBuilder out = new StringBuilder();
         int copied = 0;
         for (Matcher note = NOTE.matcher(text); note.find(copied); ) {
-            Stream.of(note.group(4).split(",", -1))
-                    .skip(1)
-                    .map(HexFormat.of()::parseHex)
-                    .forEach(written::add);
+            for (int comma = note.start(4), next; comma < note.end(4); comma = next) {
+                next = comma + 1;
+                while (text.charAt(next) != ',' && text.charAt(next) != ';') {
+                    next++;
+                }
+                written.add(URLDecoder.decode(text.substring(comma + 1, next), ISO_8859_1)
+                        .getBytes(ISO_8859_1));
+            }
             int lineStart = text.lastIndexOf('\n', note.start()) + 1;
             int lineEnd = text.indexOf("\r\n", note.end());
             if (lineStart == note.start()) {

@@ -110,7 +110,7 @@ public final class Supervisor implements TableWatcher {
             version = under.version();
             meter.reports.keySet().removeIf(id -> under.section().member(id).isEmpty());
             ahead.values().removeIf(seen -> seen <= version);
-            meter.traits.onNewVersion(
+            meter.conditions.onNewVersion(
                     under.holders().stream().map(Holder::server).collect(Collectors.toSet()));
         }
         if (!under.unreachableServers().equals(polledUnreachable)) {
@@ -142,7 +142,7 @@ public final class Supervisor implements TableWatcher {
                     asked.remove(holder.server());
                     if (problem == null) {
                         meter.reports.put(holder.node().id(), report);
-                        meter.traits.setFull(holder, report.full());
+                        meter.conditions.setFull(holder, report.full());
                         seen(holder, 0);
                         return;
                     }

@@ -75,7 +75,7 @@ final class Transfer {
     private final Function<Holder, Link> links;
     private final ReplicaSet set;
     private final boolean refilledOnly;
-    private final ServerTraits traits;
+    private final ServerConditions conditions;
     private final boolean byElements;
 
     /** {@code set} is only borrowed. The targets are all replicas, or only those that are refilled. */
@@ -85,14 +85,14 @@ final class Transfer {
             Function<Holder, Link> links,
             ReplicaSet set,
             boolean refilledOnly,
-            ServerTraits traits) {
+            ServerConditions conditions) {
         this.under = under;
         this.source = source;
         this.links = links;
         this.set = set;
         this.refilledOnly = refilledOnly;
-        this.traits = traits;
-        this.byElements = traits.needsElements(source);
+        this.conditions = conditions;
+        this.byElements = conditions.needsElements(source);
     }
 
     /** Takes distinct keys over a link to the source, and puts them. */
@@ -192,7 +192,7 @@ final class Transfer {
         CompletableFuture<?> unused = NodeScript.call(links.apply(target), "put", under, target, arguments)
                 .whenComplete((full, problem) -> {
                     if (full instanceof Value.Number flag) {
-                        traits.setFull(target, flag.number() == 1);
+                        conditions.setFull(target, flag.number() == 1);
                     }
                     RuntimeException named = problem == null ? null : StepException.at(target, explained(problem));
                     items.forEach(item -> item.answered(named));
@@ -204,11 +204,15 @@ final class Transfer {
         if (StepException.of(problem).kind() != StepException.Kind.FORMAT) {
             return problem;
         }
-        traits.useElements(source);
+        conditions.useElements(source);
         return byElements
                 ? new StepException(
                         StepException.Kind.REFUSED,
-                        "it cannot store a value of " + source + ", whose type or features cannot be copied by"
+                        "it cannot store key "
+                                + StepException.of(problem)
+                                        .text()
+                                        .substring("FORMAT".length())
+                                        .strip() + " of " + source + ", whose type or features cannot be copied by"
                                 + " elements: run the same server version on both")
                 : new StepException(StepException.Kind.AGAIN, "it has another DUMP format");
     }

@@ -69,7 +69,7 @@ public final class ReplicaPolicy implements KeyPolicy {
                 : heldOrRefused(
                         membership,
                         down(membership, primary)
-                                + ", and no other in-sync copy of this key answers: nothing was sent; bring one of its nodes back");
+                                + ", and no other in-sync copy of this key answers: nothing was sent; bring one of its nodes back; if all have restarted, run clockwise recover");
     }
 
     private String noCopy(Membership membership, ReplicaSet set) {
@@ -80,7 +80,7 @@ public final class ReplicaPolicy implements KeyPolicy {
         } else if ((last != null && last.takesWrites()) || (becomesMiss && set.bestCopy() != null)) {
             return "TRYAGAIN the nodes of this key are being refilled: nothing was done";
         } else if (becomesMiss) {
-            return "NODEDOWN all nodes of this key are down: nothing was sent; start one of them";
+            return "NODEDOWN no node of this key is in sync or joining: nothing was sent; start one of them, or see the router's log";
         }
         return last == null
                 ? "NODEDOWN the last in-sync copy of this key was lost in a restart or flush: nothing was sent; run clockwise recover"

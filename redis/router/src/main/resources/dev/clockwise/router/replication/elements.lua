@@ -1,4 +1,4 @@
--- Copies a collection between servers whose DUMP formats differ. node.lua calls these two functions.
+-- Copies a collection between servers whose DUMP formats differ. node.lua calls these functions.
 
 -- Returns the packed commands that build a key, each without the key's name. Returns nothing for other types.
 local function readElements(key)
@@ -71,6 +71,8 @@ local function readElements(key)
   return cmsgpack.pack(commands)
 end
 
+local function printable(key) return (key:sub(1, 60):gsub('[^ -~]', '?')) end
+
 -- Builds the value under a scratch key first, so that a refusal leaves the old value. Returns an error reply, if any.
 local function writeElements(key, scratch, left, packed)
   for _, words in ipairs(cmsgpack.unpack(packed)) do
@@ -80,7 +82,7 @@ local function writeElements(key, scratch, left, packed)
     local reply = redis.pcall(unpack(words))
     if optional == '' and type(reply) == 'table' and reply.err then
       redis.call('UNLINK', scratch)
-      return {err = 'ERR it cannot store a value that needs ' .. name .. ': upgrade it, or do not use that feature yet'}
+      return {err = 'ERR it cannot store key ' .. printable(key) .. ', which needs ' .. name .. ': upgrade it, or delete the key'}
     end
   end
   -- All fields of a hash may have expired.

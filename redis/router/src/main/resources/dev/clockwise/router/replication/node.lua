@@ -40,7 +40,8 @@ local function routers()
 end
 if step == 'routers' then return routers() end
 
--- Eviction. The state and the floors each back up what the other cannot lose, and every step restores a missing one.
+-- Eviction. The floors key has a backup of the state's main fields, and the state has a backup of the floors.
+-- If one of the two keys is missing, any step restores it from the other.
 local function backUpState()
   local now = call('HMGET', state, 'incarnation', 'version', 'number', 'since', 'previous')
   call('HSET', floors, 'incarnation', now[1], 'version', now[2], 'number', now[3] or 0, 'since', now[4] or 0,
@@ -51,7 +52,7 @@ local function dropGuards()
   call('HSET', floors, 'guarded', 0)
   call('UNLINK', guards)
 end
--- The count of hints is lost, so it is set to differ from the size of their set for good.
+-- The hints may be incomplete now. A count of 1 beside an empty set shows that, and leads to a full refill.
 local function restoreState(incarnation, seen, number, since, previous)
   call('UNLINK', hints)
   call('HSET', state, 'incarnation', incarnation, 'version', seen, 'number', number, 'since', since,
@@ -222,7 +223,7 @@ if step == 'put' then
         if refusal then return refusal end
       else
         local refusal = redis.pcall('RESTORE', key, left == '-1' and '0' or left, value, 'REPLACE').err
-        if refusal then return {err = (refusal:find('DUMP payload') or refusal:find('Bad data')) and 'FORMAT dump' or refusal} end
+        if refusal then return {err = (refusal:find('DUMP payload') or refusal:find('Bad data')) and 'FORMAT ' .. printable(key) or refusal} end
       end
       count = count + 1
       keys[count] = key

@@ -1,32 +1,55 @@
 -- Follows a client's script, which ScriptWrapper has made the function __script. It runs that function with a redis table
 -- that records writes, and puts a note with the undeclared keys into the reply or the error. The router removes the note.
 -- The last ARGV is the router's: a token that marks the note, and 1 if a replica is full.
+-- The locals redis and server, which the script sees, are declared before it.
+local function giveToScript(recorder) redis, server = recorder, rawget(_G, 'server') and recorder end
+local redis = _G.redis
 local token, replicaIsFull = table.remove(ARGV):match('^(.*)(.)$')
-local reads = ' get mget exists type ttl pttl strlen getrange getbit bitcount hget hmget hgetall hexists hkeys hvals hlen hscan lindex llen lrange lpos scard sismember smismember smembers srandmember sscan zcard zcount zscore zmscore zrank zrevrank zrange zrevrange zrangebyscore zrevrangebyscore zrangebylex zscan xlen xrange xrevrange xpending xinfo time publish spublish scan keys '
+local reads = ' get mget exists type ttl pttl strlen getrange getbit bitcount bitpos hget hmget hgetall hexists hkeys hvals hlen hstrlen hscan lindex llen lrange lpos scard sismember smismember smembers srandmember sscan sinter sunion sdiff zcard zcount zlexcount zscore zmscore zrank zrevrank zrange zrevrange zrangebyscore zrevrangebyscore zrangebylex zscan xlen xrange xrevrange xpending xinfo time publish spublish scan keys '
 local growing = ' set setex psetex setnx getset append setrange setbit incr incrby incrbyfloat decr decrby hset hsetnx hmset hincrby hincrbyfloat lpush rpush lpushx rpushx linsert lset sadd zadd zincrby xadd pfadd geoadd '
 local otherOneKey = ' expire pexpire expireat pexpireat persist getdel getex hdel lpop rpop lrem ltrim srem spop zrem zpopmin zpopmax zremrangebyscore zremrangebyrank xtrim xdel xack '
-local seen, written, wrote, line = {}, {}, false, nil
+local kinds, seen, written, wrote, line = {}, {}, {}, false, nil
+local function kindOf(name)
+  local word = ' ' .. name:lower() .. ' '
+  kinds[name] = reads:find(word, 1, true) and 'read' or growing:find(word, 1, true) and 'growing'
+    or otherOneKey:find(word, 1, true) and 'one key' or (word == ' del ' or word == ' unlink ') and 'all keys'
+    or (word == ' mset ' or word == ' msetnx ') and 'pairs' or 'other'
+  return kinds[name]
+end
 for _, key in ipairs(KEYS) do seen[key] = true end
 local function record(key)
-  if type(key) == 'string' and not seen[key] then seen[key], written[#written + 1] = true, key end
+  if type(key) == 'number' then key = string.format('%.17g', key) end
+  if not seen[key] then seen[key], written[#written + 1] = true, key end
 end
 local function recording(run)
-  return function(name, ...)
-    local word = ' ' .. tostring(name):lower() .. ' '
-    if name == nil then return run() elseif reads:find(word, 1, true) then return run(name, ...) end
-    local grows = growing:find(word, 1, true)
+  return function(...)
+    local name, first = ...
+    local kind = type(name) == 'string' and (kinds[name] or kindOf(name)) or 'read'
     -- As on a full server, only a script's first write is refused, so that no script stops halfway.
-    if grows and not wrote and replicaIsFull == '1' then
+    if replicaIsFull == '1' and not wrote and (kind == 'growing' or kind == 'pairs') then
       local refusal = {err = "OOM command not allowed when used memory > 'maxmemory' at a replica."}
       return run == redis.pcall and refusal or error(rawget(redis, 'REDIS_VERSION') and refusal or refusal.err, 0)
     end
-    local reply = run(name, ...)
+    local reply = run(...)
+    if type(reply) == 'table' and reply.err then
+      -- Redis 6.2 names the calling line in some errors.
+      local caller = select(2, pcall(error, '', 3)):match('^user_script:(%d+)') or __line or 1
+      reply.err = reply.err:gsub('^@user_script: %d+', '@user_script: ' .. caller)
+      return reply
+    elseif kind == 'read' then
+      return reply
+    end
     wrote = true
-    if type((...)) == 'string' and (grows or otherOneKey:find(word, 1, true)) then
-      record((...))
+    if kind == 'growing' or kind == 'one key' then
+      record(first)
+    elseif kind == 'other' then
+      -- If an ACL forbids the question, the first two arguments stand in. They are the keys of RENAME and LMOVE.
+      local keys = redis.pcall('COMMAND', 'GETKEYS', ...)
+      if keys.err and (keys.err:find('ACL') or keys.err:find('user executing')) then keys = {first, (select(3, ...))} end
+      for _, key in ipairs(keys) do record(key) end
     else
-      local keys = redis.pcall('COMMAND', 'GETKEYS', name, ...)
-      for _, key in ipairs(keys.err and not keys.err:find('no key') and {...} or keys) do record(key) end
+      local words = {...}
+      for i = 2, #words, kind == 'pairs' and 2 or 1 do record(words[i]) end
     end
     return reply
   end
@@ -44,20 +67,19 @@ local function locate(problem)
   end
   return problem
 end
-local proxy = setmetatable({call = recording(redis.call), pcall = recording(redis.pcall)}, {__index = redis})
-local ok, result = xpcall(function() return __script(proxy, rawget(_G, 'server') and proxy) end, locate)
+giveToScript(setmetatable({call = recording(redis.call), pcall = recording(redis.pcall)}, {__index = redis}))
+local ok, result = xpcall(__script, locate)
 if ok and #written == 0 then return result end
-for i, key in ipairs(written) do
-  written[i] = ',' .. key:gsub('.', function(c) return string.format('%02x', c:byte()) end)
-end
-local note = token .. __sha .. ':' .. __lines .. ':' .. (line or __line or 1) .. table.concat(written) .. ';'
+local function escape(character) return string.format('%%%02x', character:byte()) end
+for i, key in ipairs(written) do written[i] = key:gsub('[^0-9A-Za-z{}:._-]', escape) end
+local note = token .. __sha .. ':' .. __lines .. ':' .. (line or __line or 1)
+  .. (#written > 0 and ',' or '') .. table.concat(written, ',') .. ';'
 if ok then
   -- An array ends at nil. False is a null reply, unless the script has chosen RESP3.
   if result == nil then redis.setresp(2) end
   return {note, result or false}
 end
--- The router drops what follows a line end in an error.
-local function withNote(text) return (text:gsub('^[^\r\n]*', '%0' .. note)) end
-if type(result) == 'string' then result = withNote(result)
-elseif type(result) == 'table' and type(result.err) == 'string' then result.err = withNote(result.err) end
-error(result, 0)
+-- An error ends at a line end for the router, and at a zero byte for the server.
+local function withNote(text) return (text:gsub('^[^\r\n%z]*', function(start) return start .. note end)) end
+if type(result) ~= 'table' then error(withNote(tostring(result)), 0) end
+error({err = withNote(type(result.err) == 'string' and result.err or 'ERR unknown error')}, 0)

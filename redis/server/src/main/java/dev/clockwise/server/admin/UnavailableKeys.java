@@ -1,8 +1,8 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Placement;
-import dev.clockwise.router.fleet.KeyShares;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Outage;
 import dev.clockwise.topology.document.Replication;
 import java.util.List;

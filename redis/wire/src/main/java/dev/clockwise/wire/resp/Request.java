@@ -1,6 +1,7 @@
 package dev.clockwise.wire.resp;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A request as it came: a frame of bytes, and where its arguments lie in it. The first argument is the command's name.
@@ -75,6 +76,24 @@ public final class Request {
     /** Frees the places of the arguments, if they are many: they can weigh more than the frame. Then only the frame is of use. */
     public void trim() {
         bounds = arguments > MANY ? new int[0] : bounds;
+    }
+
+    /** Undoes {@link #trim}. The frame must still be valid. */
+    public void restoreArguments() {
+        if (hasArguments()) {
+            return;
+        }
+        bounds = new int[2 * arguments];
+        ByteBuf rest = frame.slice();
+        rest.skipBytes(rest.bytesBefore((byte) '\n') + 1);
+        for (int i = 0; i < arguments; i++) {
+            int digits = rest.skipBytes(1).bytesBefore((byte) '\r');
+            int length = Integer.parseInt(
+                    rest.readCharSequence(digits, StandardCharsets.US_ASCII).toString());
+            bounds[2 * i] = rest.skipBytes(2).readerIndex();
+            bounds[2 * i + 1] = rest.skipBytes(length).readerIndex();
+            rest.skipBytes(2);
+        }
     }
 
     /** Whether its arguments can still be read. */

@@ -1,4 +1,4 @@
-package dev.clockwise.router.fleet;
+package dev.clockwise.topology.document;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -9,12 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/**
- * Counts shares of the key space by preference list, on 100,000 generated keys. Stateless.
- *
- * @hidden internal
- */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+/** Counts shares of the key space by preference list, on 100,000 generated keys. Stateless. */
 public final class KeyShares {
     /** The number of generated keys. */
     public static final int SAMPLE = 100_000;
