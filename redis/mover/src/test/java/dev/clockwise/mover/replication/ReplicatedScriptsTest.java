@@ -88,7 +88,9 @@ class ReplicatedScriptsTest {
                 "if true then"
             })
     void repliesAndErrorsAreThoseOfAServer(String body) throws IOException {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0) || !body.contains("..."), "6.2 has no varargs in scripts");
+        assumeTrue(
+                RedisServer.version().isAtLeast(7, 0) || !(body.contains("...") || body.contains("error({")),
+                "6.2 has no varargs in scripts, and cannot report a thrown table");
         for (String protocol : List.of("2", "3")) {
             for (String script : List.of(body, "redis.call('SET', '{s}undeclared', 'v') " + body)) {
                 try (TestClient routed = fleet.router.talk();
@@ -142,7 +144,6 @@ class ReplicatedScriptsTest {
     @ParameterizedTest
     @ValueSource(strings = {"error()", "error('zero \\0 byte')", "error({})", "error(7)"})
     void writesBeforeAnyKindOfErrorAreReplicated(String failure) throws IOException {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0) || failure.contains("'"), "6.2 handles only texts as errors");
         try (TestClient client = fleet.router.talk()) {
             String script = "redis.call('MSET', '{e}one', ARGV[1], '{e} +%', ARGV[1]) " + failure;
 

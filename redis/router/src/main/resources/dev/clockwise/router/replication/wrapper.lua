@@ -81,5 +81,7 @@ if ok then
 end
 -- An error ends at a line end for the router, and at a zero byte for the server.
 local function withNote(text) return (text:gsub('^[^\r\n%z]*', function(start) return start .. note end)) end
-if type(result) ~= 'table' then error(withNote(tostring(result)), 0) end
-error({err = withNote(type(result.err) == 'string' and result.err or 'ERR unknown error')}, 0)
+local isTable = type(result) == 'table'
+local text = withNote(not isTable and tostring(result) or type(result.err) == 'string' and result.err or 'ERR unknown error')
+-- Redis 6.2 fails to report an error that is a table.
+error(isTable and rawget(redis, 'REDIS_VERSION') and {err = text} or text, 0)
