@@ -18,12 +18,15 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /** Measures a fleet with two replicas beside one without, and Redis' own replica beside a single server. It prints Markdown. */
 public final class ReplicationBench {
 
     private static final int SERVERS = 4;
+    private static final int ZONES = 3;
     private static final int KEYS = 100_000;
 
     private final Path launcher;
@@ -59,16 +62,8 @@ public final class ReplicationBench {
     }
 
     private void run() throws Exception {
-        Fleet plain = fleet();
-        Fleet replicated = fleet();
-        Process move = new ProcessBuilder(
-                        launcher.toString(), "move", "-t", replicated.topology().toString(), "--replicas", "2", "--yes")
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        if (move.waitFor() != 0) {
-            throw new IOException("move --replicas 2 failed");
-        }
+        Fleet plain = fleet(SERVERS);
+        Fleet replicated = replicate(fleet(SERVERS));
         RedisServer single = own(RedisServer.start());
         RedisServer primary = own(RedisServer.start("--repl-diskless-sync-delay", "0"));
         own(RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(primary.port())));
@@ -100,8 +95,32 @@ public final class ReplicationBench {
                 "| after `kill -9` | reads | failed reads | failed writes | longest gap between writes, ms |");
         System.out.println("|---|--:|--:|--:|--:|");
         for (int victim = 0; victim < Math.min(rounds, SERVERS); victim++) {
-            failOver(replicated, victim);
+            failOver(replicated, "server " + (victim + 1), List.of(victim));
         }
+        Fleet zoned = fleet(2 * ZONES);
+        replicate(
+                zoned,
+                "--zone",
+                IntStream.range(0, 2 * ZONES)
+                        .mapToObj(i -> "node-" + zoned.servers().get(i).port() + "=zone" + i % ZONES)
+                        .collect(Collectors.joining(",")));
+        for (int zone = 0; zone < Math.min(rounds, ZONES); zone++) {
+            failOver(zoned, "zone " + (zone + 1), List.of(zone, zone + ZONES));
+        }
+    }
+
+    private Fleet replicate(Fleet fleet, String... options) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(
+                List.of(launcher.toString(), "move", "-t", fleet.topology().toString(), "--replicas", "2", "--yes"));
+        command.addAll(List.of(options));
+        Process move = new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        if (move.waitFor() != 0) {
+            throw new IOException("move --replicas 2 failed");
+        }
+        return fleet;
     }
 
     private static Load sets(int pipeline, boolean wait) {
@@ -109,10 +128,10 @@ public final class ReplicationBench {
         return new Load(() -> "SET key:" + random.nextInt(KEYS) + " " + "x".repeat(100), 1, pipeline, wait);
     }
 
-    private Fleet fleet() throws IOException, InterruptedException {
+    private Fleet fleet(int size) throws IOException, InterruptedException {
         Path folder = own(Watchdog.ofFolder("clockwise-bench-")).folder();
         List<RedisServer> servers = new ArrayList<>();
-        while (servers.size() < SERVERS) {
+        while (servers.size() < size) {
             servers.add(own(RedisServer.start()));
         }
         List<Integer> ports = servers.stream().map(RedisServer::port).toList();
@@ -146,24 +165,25 @@ public final class ReplicationBench {
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
-    /** One client reads and one writes, each one key after another, while a server is killed. Then that is started again. */
-    private void failOver(Fleet fleet, int victim) throws Exception {
+    /** One client reads and one writes, each one key after another, while servers are killed. Then those are started again. */
+    private void failOver(Fleet fleet, String name, List<Integer> victims) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
         Executor thread = task -> new Thread(task).start();
         CompletableFuture<long[]> reads = CompletableFuture.supplyAsync(() -> probe(fleet, "GET", "", end), thread);
         CompletableFuture<long[]> writes = CompletableFuture.supplyAsync(() -> probe(fleet, "SET", " v", end), thread);
         Thread.sleep(1000);
-        RedisServer server = fleet.servers().get(victim);
-        server.process().destroyForcibly();
+        victims.forEach(victim -> fleet.servers().get(victim).process().destroyForcibly());
         System.out.printf(
                 Locale.ROOT,
-                "| server %d | %,d | %d | %d | %.0f |%n",
-                victim + 1,
+                "| %s | %,d | %d | %d | %.0f |%n",
+                name,
                 reads.join()[0],
                 reads.join()[1],
                 writes.join()[1],
                 writes.join()[2] / 1e6);
-        own(RedisServer.start(server.port()));
+        for (int victim : victims) {
+            own(RedisServer.start(fleet.servers().get(victim).port()));
+        }
         while (Files.readString(fleet.topology()).contains("missing:")) {
             Thread.sleep(100);
         }
