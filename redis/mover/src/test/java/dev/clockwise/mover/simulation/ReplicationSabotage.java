@@ -110,7 +110,7 @@ final class ReplicationSabotage implements Tampering {
 
     private String putLater(ModelServer server, Command command) {
         cast.world.after(10 * World.MILLIS, () -> server.script.run(command));
-        return Resp.number(1);
+        return Resp.number(0);
     }
 
     private static @Nullable String recountHints(ModelServer server) {
