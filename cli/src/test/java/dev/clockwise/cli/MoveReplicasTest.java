@@ -11,6 +11,7 @@ import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -243,6 +244,11 @@ class MoveReplicasTest {
                 TestClient router = site.connect("a")) {
             site.at(site.holders("large").get(0), "SETRANGE large 2000000 x");
             site.at("b", "CONFIG SET maxmemory-policy allkeys-lru");
+            boolean hasFunctions = RedisServer.version().isAtLeast(7, 0);
+            try (TestClient direct = site.connect("b")) {
+                direct.send("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('f', function() end)");
+                direct.read();
+            }
             Revision before = site.revision();
             String role =
                     Presence.role(before.topology(), before.topology().nodes().get(0));
@@ -259,6 +265,7 @@ class MoveReplicasTest {
                             "risk store",
                             "warning eviction",
                             "warning zones");
+            assertThat(run.text().contains("only the keys that FCALL declares")).isEqualTo(hasFunctions);
             assertThat(run.text()).contains("older release", "split large (string, 1.9 MiB)");
             site.at("a", "ACL SETUSER default -hincrby -sscan");
             assertThat(site.run(2, "move --replicas 2").text()).contains("forbids HINCRBY, SSCAN");

@@ -326,11 +326,12 @@ class PreflightTest {
     @ParameterizedTest
     @CsvSource({
         "7.0.15, 10, 7.0.1, 10, ''",
-        "7.0.15, 10, 7.2.0, 11, REFUSED",
+        "7.0.15, 10, 7.2.0, 11, WARNING",
         "6.2.11, 0, 6.2.1, 0, ''",
-        "6.2.11, 0, 7.0.1, 10, RISK"
+        "6.2.11, 0, 7.0.1, 10, WARNING"
     })
-    void replicasNeedOneDumpFormat(String one, int format, String other, int otherFormat, String levels) {
+    void replicasWithDifferentDumpFormatsGetAWarning(
+            String one, int format, String other, int otherFormat, String levels) {
         Node a = Node.of("a").withAddress("a:1");
         Node b = Node.of("b").withAddress("b:1");
         MovingKeys moving = MovingKeys.of(Topology.of(a, b), Topology.of(a, b)).withCopies(1, 2);
