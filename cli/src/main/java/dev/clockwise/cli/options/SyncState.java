@@ -49,7 +49,7 @@ public final class SyncState {
             return "about " + Wording.percent(share) + " of the keys have no in-sync copy";
         }
 
-        /** Says what to do. {@code options} follow the verb {@code recover}. */
+        /** Returns the remedy. {@code options} are appended to the {@code recover} command in it. */
         public String remedy(String options) {
             String recover = "run clockwise recover" + options + " (routers with lostKeys: miss do not need that)";
             return awaited.isEmpty()

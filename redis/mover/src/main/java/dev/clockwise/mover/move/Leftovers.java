@@ -24,7 +24,7 @@ import java.util.function.LongPredicate;
  * is unfinished. In doubt the keys stay, and a {@link MoveException} reports why.
  */
 final class Leftovers {
-    private static final int MOST_TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
     private static final int MAX_RESTARTS = 20;
     private static final String FORCE = ": check that before you use --force";
 
@@ -124,15 +124,16 @@ final class Leftovers {
                 throw new MoveException(document.changed(plain));
             }
             try (Servers servers = new Servers(job, plain, sides.inSyncBy(plain))) {
-                new Pass(servers, plain, trust, tries == MOST_TRIES).run(known, unfinished);
+                new Pass(servers, plain, trust, tries == MAX_ATTEMPTS).run(known, unfinished);
                 return;
             } catch (MoveException e) {
-                // Routers publish a version for each step of a failover or a return. That is no failed try.
+                // Routers publish a version for each step of a failover or a return. A pass that one of those ends is
+                // not a failed attempt.
                 boolean superseded = plain.replication().isPresent()
                         && !document.isStill(plain)
                         && !waits.isStopped()
                         && restarts++ < MAX_RESTARTS;
-                if (!superseded && (!e.isRetryable() || tries++ == MOST_TRIES)) {
+                if (!superseded && (!e.isRetryable() || tries++ == MAX_ATTEMPTS)) {
                     throw e;
                 }
             }

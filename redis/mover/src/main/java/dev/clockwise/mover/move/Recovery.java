@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 final class Recovery {
 
-    private static final int MOST_TRIES = 8;
+    private static final int MAX_ATTEMPTS = 8;
 
     /** Routers that publish during a recovery get this long to finish promoting the nodes. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -141,7 +141,7 @@ final class Recovery {
                 }
                 return;
             } catch (MoveException e) {
-                if (!e.isRetryable() || tries == MOST_TRIES) {
+                if (!e.isRetryable() || tries == MAX_ATTEMPTS) {
                     throw e;
                 }
                 job.tally().note("the recovery begins again: " + e.getMessage());

@@ -20,7 +20,7 @@ public final class ReplicaStates {
 
     private ReplicaStates() {}
 
-    /** Returns what stands against a move from a topology with this section to another. */
+    /** Returns the findings for a move from a topology with this replication section to another topology. */
     public static List<Finding> check(Topology before, Replication section, Topology after) {
         List<Node> active = after.nodes().stream().filter(Node::isActive).toList();
         Set<String> absentServers = servers(before, section.notInSync().stream());

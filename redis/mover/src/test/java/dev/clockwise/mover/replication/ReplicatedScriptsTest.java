@@ -156,7 +156,7 @@ class ReplicatedScriptsTest {
     }
 
     @Test
-    void manyUndeclaredKeysAreCopiedWithinTheRoutersBound() throws IOException {
+    void severalPagesOfUndeclaredKeysAreAllCopiedBeforeTheReply() throws IOException {
         try (TestClient client = fleet.router.talk()) {
             String script = "for i = 1, 5000 do redis.call('SET', '{many}' .. i, i) end";
 

@@ -86,7 +86,7 @@ public final class JoinedReply {
         arrived();
     }
 
-    /** Drops all parts, also those that are still to come. Somebody else completes the client's reply. */
+    /** Discards all parts, including those that arrive later. The caller must complete the client's reply. */
     public void cancel() {
         cancelled = true;
         release();

@@ -150,8 +150,8 @@ public final class ReplicaSet {
                 : outage.member(holder.member().id()).orElseThrow();
     }
 
-    /** Returns where routers meet for a channel of this name: at the first in-sync node, or else at the owner. */
-    public Holder meetingPoint() {
+    /** Returns the node that serves a channel of this name: the first in-sync holder, or else the owner. */
+    public Holder channelHolder() {
         for (int i = 0; i < present; i++) {
             if (holders[i].isInSync()) {
                 return holders[i];

@@ -65,7 +65,7 @@ final class ScriptCall extends RelayedCall {
         command.request.release();
     }
 
-    /** A syntax error may name the wrapper's text. So the server compiles the client's own text, which it then refuses too. */
+    /** A syntax error may quote the wrapper, so the error of compiling the client's original script replaces it. */
     private void answerError(String error) {
         Request request = command.request;
         if (!error.startsWith("-ERR Error compiling script")

@@ -25,7 +25,7 @@ final class Promotion {
     private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_BACKOFF_DOUBLINGS = 6;
 
     /** After so long any router ends a promotion. */
     private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -183,7 +183,7 @@ final class Promotion {
             proposals.report("the refill" + (joining.isEmpty() ? "" : " of " + names(joining)) + " will begin again: "
                     + problem.text());
         }
-        retryLater(under, RETRY_NANOS << Math.min(failures++, MOST_DOUBLINGS));
+        retryLater(under, RETRY_NANOS << Math.min(failures++, MAX_BACKOFF_DOUBLINGS));
     }
 
     /** A refill needs all servers that take writes. The failover reports one that is down. */

@@ -27,7 +27,7 @@ public final class ReplicaPolicy implements KeyPolicy {
 
     /** The primary of a key or a channel. All routers agree on it, because it follows from the document alone. */
     static Node primary(Membership membership, byte[] name) {
-        return SETS.get().load(membership, name).meetingPoint().node();
+        return SETS.get().load(membership, name).channelHolder().node();
     }
 
     @Override
