@@ -27,6 +27,42 @@ tests:
               description: "Check that routers run, and that their job is called clockwise."
   - interval: 1m
     input_series:
+      - { series: 'clockwise_readable_ratio{cluster="cache"}', values: 1x9 0.75x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseKeysUnreadable, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseKeysUnreadable
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "Reads fail for 25% of the keys of cache."
+              description: "clockwise status names the cause and the next step."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_writable_ratio{cluster="cache"}', values: 1x9 0.5x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseKeysUnwritable, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseKeysUnwritable
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "Writes fail for 50% of the keys of cache."
+              description: "clockwise status names the cause and the next step."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_health_problems{cluster="cache",cause="foreign-seed"}', values: 0x9 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseDegraded, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseDegraded
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, cause: foreign-seed, cluster: cache }
+            exp_annotations:
+              summary: "cache is degraded: foreign-seed."
+              description: "clockwise status names the cause and the next step."
+  - interval: 1m
+    input_series:
       - { series: 'clockwise_node_up{cluster="cache",node="a",instance="r1"}', values: 1x9 0x9 }
       - { series: 'clockwise_node_up{cluster="cache",node="a",instance="r2"}', values: 1x9 1x9 }
       - { series: 'clockwise_node_share_ratio{cluster="cache",node="a",instance="r1"}', values: 0.25x9 0.25x9 }

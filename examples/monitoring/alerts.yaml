@@ -17,6 +17,27 @@ groups:
         annotations:
           summary: "Prometheus knows no router."
           description: "Check that routers run, and that their job is called clockwise."
+      - alert: ClockwiseKeysUnreadable
+        expr: 1 - min by (cluster) (clockwise_readable_ratio) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Reads fail for {{ $value | humanizePercentage }} of the keys of {{ $labels.cluster }}."
+          description: "clockwise status names the cause and the next step."
+      - alert: ClockwiseKeysUnwritable
+        expr: 1 - min by (cluster) (clockwise_writable_ratio) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Writes fail for {{ $value | humanizePercentage }} of the keys of {{ $labels.cluster }}."
+          description: "clockwise status names the cause and the next step."
+      - alert: ClockwiseDegraded
+        expr: max by (cluster, cause) (clockwise_health_problems) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }} is degraded: {{ $labels.cause }}."
+          description: "clockwise status names the cause and the next step."
       - alert: ClockwiseNodeDown
         expr: >-
           max by (cluster, node) (clockwise_node_share_ratio)

@@ -17,6 +17,7 @@ import dev.clockwise.cli.password.PasswordCommand;
 import dev.clockwise.cli.plan.PlanCommand;
 import dev.clockwise.cli.rebalance.RebalanceCommand;
 import dev.clockwise.cli.recover.RecoverCommand;
+import dev.clockwise.cli.status.StatusCommand;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
@@ -54,7 +55,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  clockwise owner --nodes cache-1,cache-2,cache-3 user:42",
             "  clockwise plan --nodes cache-1,cache-2,cache-3 --add cache-4",
             "",
-            "Exit codes: 0 fine; 1 a key has no owner, keys move between nodes that did not change, check or audit found"
+            "Exit codes: 0 fine; 1 a key has no owner, keys move between nodes that did not change, status, check or audit found"
                     + " something, diff a difference, or import left out what may change owners; 2 bad input, or a"
                     + " failed read or write.",
             "Completion for bash and zsh: source <(clockwise completion)"
@@ -97,6 +98,7 @@ public final class Clockwise implements Runnable {
     private static List<Object> verbs(Terminal terminal, String asked) {
         List<Object> all = List.of(
                 new UpCommand(terminal),
+                new StatusCommand(terminal),
                 new PasswordCommand(terminal),
                 new OwnerCommand(terminal),
                 new ExplainCommand(terminal),

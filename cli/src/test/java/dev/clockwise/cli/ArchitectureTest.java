@@ -28,6 +28,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.topology",
                         "dev.clockwise.cli.audit",
                         "dev.clockwise.cli.hot",
+                        "dev.clockwise.cli.status",
                         "dev.clockwise.cli.compare",
                         "dev.clockwise.cli.check",
                         "dev.clockwise.cli.diff",

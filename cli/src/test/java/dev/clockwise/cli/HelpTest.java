@@ -36,6 +36,7 @@ class HelpTest {
                 "recover",
                 "audit",
                 "hot",
+                "status",
                 "rebalance",
                 "topology",
                 "up"
@@ -139,6 +140,7 @@ class HelpTest {
                                 "recover",
                                 "audit",
                                 "hot",
+                                "status",
                                 "rebalance",
                                 "owner",
                                 "explain",
@@ -159,7 +161,7 @@ class HelpTest {
     void exitCodesAreAsToldInHelp() {
         assertThat(String.join(" ", CommandRun.of("--help").lines()))
                 .contains(
-                        "1 a key has no owner, keys move between nodes that did not change, check or audit found something, diff a"
+                        "1 a key has no owner, keys move between nodes that did not change, status, check or audit found something, diff a"
                                 + " difference, or import left out what may change owners;");
         CommandRun fewer = CommandRun.of("owner", "--nodes", "a,b", "-n", "3", "k");
         assertThat(fewer.err()).startsWith("warning: 3 nodes a key were asked for");
@@ -215,7 +217,7 @@ class HelpTest {
         String verbs = CommandRun.of("--help").text();
         String list = verbs.substring(verbs.indexOf("  up "), verbs.indexOf("\n\nExamples:"));
         assertThat(list.replaceAll("\\R {4,}", " ").lines())
-                .hasSize(19)
+                .hasSize(20)
                 .allMatch(line -> line.endsWith("."), "ends as a sentence does");
     }
 

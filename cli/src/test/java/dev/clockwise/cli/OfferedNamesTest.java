@@ -177,6 +177,7 @@ class OfferedNamesTest {
             }
             addFields("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
             addJson("hot --admin " + admin.url());
+            addJson("status --admin " + admin.url());
             CompletableFuture<?> measured = CompletableFuture.runAsync(
                     () -> addJson("rebalance --seconds 1 -t " + file + " --admin " + admin.url()));
             while (!measured.isDone()) {

@@ -48,9 +48,9 @@ public final class AuditCommand implements Callable<Integer> {
 
     @Option(
             names = {"-t", "--topology"},
-            required = true,
             paramLabel = "FILE",
-            description = "The topology that the routers serve: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+            description =
+                    "The topology that the routers serve: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY. Default: that of a local clockwise up.")
     private TopologyName name = TopologyName.UNSET;
 
     @Option(
@@ -85,6 +85,7 @@ public final class AuditCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        name = name.orLocal(terminal);
         int most = Numbers.whole("--budget", budget, 1, 1_000_000_000, "1000000");
         if (name.isCluster()) {
             throw new Fault(

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.load;
 
+import dev.clockwise.cli.options.LocalUp;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -21,6 +22,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.function.BiFunction;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -29,7 +31,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --admin} and its companions: asks the admins of routers for {@code /hot}. */
+/** {@code --admin} and its companions: finds the admins of routers, and queries them. */
 public final class AdminOption {
 
     private static final String LOCAL = "http://127.0.0.1:7070";
@@ -41,8 +43,9 @@ public final class AdminOption {
             names = "--admin",
             paramLabel = "URL",
             split = ",",
-            description = "The admin of a router, such as " + LOCAL + "; name each router of the cluster. The variable "
-                    + TOKEN + " holds their token.")
+            description = "The admin of a router, such as " + LOCAL
+                    + "; name each router of the cluster (default: a local clockwise up). The variable " + TOKEN
+                    + " holds their token.")
     private @Nullable List<String> admins;
 
     @Option(names = "--admin-ca", paramLabel = "FILE", description = "Trust admins by these certificates (PEM).")
@@ -51,16 +54,45 @@ public final class AdminOption {
     @Option(names = "--cluster", paramLabel = "NAME", description = "Which cluster, if the routers serve several.")
     private @Nullable String cluster;
 
+    private @Nullable List<String> measured;
+
     /** Whether a router was named. */
     public boolean isGiven() {
         return admins != null;
     }
 
-    /** The answer of each router, in the same order each time. */
+    /** Returns the admins that were named, or else those of all local routers. */
+    public List<String> urls() {
+        List<String> urls = admins != null
+                ? admins
+                : LocalUp.findAdmins().stream().flatMap(List::stream).toList();
+        return urls.isEmpty()
+                ? List.of(LOCAL)
+                : urls.stream().map(AdminOption::url).distinct().toList();
+    }
+
+    /** Returns the load at each router of one topology, in the same order each time. */
     public List<RouterLoad> ask() {
-        List<String> urls = (admins == null ? List.of(LOCAL) : admins)
-                .stream().map(AdminOption::url).distinct().toList();
-        return urls.stream().map(this::ask).toList();
+        if (measured == null) {
+            measured = urls();
+            if (admins == null && LocalUp.findAdmins().size() > 1) {
+                if (!measured.contains(LOCAL)) {
+                    throw new Fault("local routers serve different topologies (" + Wording.list(measured, 5)
+                            + "): name one with --admin");
+                }
+                measured = List.of(LOCAL);
+            }
+        }
+        return measured.stream()
+                .map(admin -> get(admin, "/hot?limit=100", (answer, body) -> readLoad(admin, answer)))
+                .toList();
+    }
+
+    private static RouterLoad readLoad(String admin, Mapping answer) {
+        if (!answer.require("the answer", "detect").truth("detect")) {
+            throw new Fault(admin + " does not look for hot keys: remove detect: false from its server document");
+        }
+        return RouterLoad.of(answer);
     }
 
     private static String url(String given) {
@@ -71,16 +103,17 @@ public final class AdminOption {
         return url;
     }
 
-    private RouterLoad ask(String admin) {
+    /** Queries one admin. The reader gets the answer, parsed and as text. */
+    public <T> T get(String admin, String path, BiFunction<Mapping, String, T> reader) {
         try {
-            HttpURLConnection connection = open(admin);
+            HttpURLConnection connection = open(admin, path);
             int status = connection.getResponseCode();
             if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
                 throw new Fault(admin + " needs its token: put the right one into the variable " + TOKEN);
             }
             try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
                 String body = in == null ? "" : new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
-                return read(admin, status, body);
+                return read(admin, status, body, reader);
             }
         } catch (SSLException e) {
             throw new Fault(
@@ -95,28 +128,32 @@ public final class AdminOption {
         }
     }
 
-    private static RouterLoad read(String admin, int status, String body) {
+    private static <T> T read(String admin, int status, String body, BiFunction<Mapping, String, T> reader) {
         try {
             Mapping answer =
                     ForeignDocument.parse(body, admin, DocumentFormat.JSON).mapping("the answer");
             if (status != HttpURLConnection.HTTP_OK) {
                 String error = answer.require("the answer", "error").text("error");
+                if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                    throw new Fault(admin + " lacks the route of this verb: check the URL, or upgrade that router");
+                }
                 throw new Fault(admin + " answered " + status + ": "
                         + Wording.message(error, 300).replace("cluster=NAME", "--cluster NAME"));
             }
-            if (!answer.require("the answer", "detect").truth("detect")) {
-                throw new Fault(admin + " does not look for hot keys: remove detect: false from its server document");
-            }
-            return RouterLoad.of(answer);
+            return reader.apply(answer, body);
         } catch (DocumentException | DateTimeParseException | NumberFormatException e) {
             throw new Fault(
                     admin + " did not answer as a router does (status " + status + "): name the admin's port", e);
         }
     }
 
-    private HttpURLConnection open(String admin) throws IOException {
-        URI uri = URI.create(admin + "/hot?limit=100"
-                + (cluster == null ? "" : "&cluster=" + URLEncoder.encode(cluster, StandardCharsets.UTF_8)));
+    private HttpURLConnection open(String admin, String path) throws IOException {
+        URI uri = URI.create(admin
+                + path
+                + (cluster == null
+                        ? ""
+                        : (path.contains("?") ? "&" : "?") + "cluster="
+                                + URLEncoder.encode(cluster, StandardCharsets.UTF_8)));
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout(PATIENCE_MILLIS);
         connection.setReadTimeout(PATIENCE_MILLIS);

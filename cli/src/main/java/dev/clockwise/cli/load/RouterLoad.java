@@ -1,8 +1,10 @@
 package dev.clockwise.cli.load;
 
-import dev.clockwise.topology.document.Value;
+import static dev.clockwise.cli.load.JsonFields.items;
+import static dev.clockwise.cli.load.JsonFields.number;
+import static dev.clockwise.cli.load.JsonFields.text;
+
 import dev.clockwise.topology.document.Value.Mapping;
-import dev.clockwise.topology.document.Value.Scalar;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -55,20 +57,5 @@ public record RouterLoad(Instant time, Map<String, Double> rates, Map<String, Do
             return Base64.getDecoder().decode(text(key, "keyBase64"));
         }
         return key.find("key") == null ? null : text(key, "key").getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static List<Mapping> items(Mapping fields, String name) {
-        return fields.require("the answer", name).sequence(name).items().stream()
-                .map(item -> item.mapping(name))
-                .toList();
-    }
-
-    private static String text(Mapping fields, String name) {
-        Value value = fields.require("the answer", name);
-        return value instanceof Scalar scalar ? scalar.text() : value.text(name);
-    }
-
-    private static double number(Mapping fields, String name) {
-        return Double.parseDouble(text(fields, name));
     }
 }

@@ -3,7 +3,9 @@ package dev.clockwise.cli.log;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import dev.clockwise.router.node.BackgroundTasks;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,7 +43,7 @@ public final class Logs implements AutoCloseable {
         // They print a stack for each attempt to connect. The source reports once that its store is unreachable.
         context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);
         context.getLogger("org.apache.curator").setLevel(Level.OFF);
-        var unused = writing.scheduleWithFixedDelay(appender::step, STEP_MILLIS, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = BackgroundTasks.repeat(writing, Duration.ofMillis(STEP_MILLIS), appender::step);
     }
 
     /**

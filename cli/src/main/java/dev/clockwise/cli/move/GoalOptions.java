@@ -17,7 +17,6 @@ import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +91,7 @@ final class GoalOptions {
     }
 
     /** Checks that the arguments fit together, and gives what the routers follow. */
-    TopologyName origin() {
+    TopologyName origin(Terminal terminal) {
         long goals = Stream.of(!documents.isEmpty(), !edit.isEmpty() || placement != null, reverse, cancel)
                 .filter(given -> given)
                 .count();
@@ -117,14 +116,8 @@ final class GoalOptions {
         }
         List<String> served =
                 ServerOrder.servedFiles().stream().map(Path::toString).toList();
-        if (served.size() != 1) {
-            throw refused(
-                    served.isEmpty()
-                            ? "no topology: name the one that the routers follow with -t, or start clockwise up for a demo"
-                            : "several topologies have embedded nodes (" + Wording.list(served, 5)
-                                    + "): name one with -t");
-        }
-        return new TopologyName(served.get(0));
+        // The demo comes first, so that its commands never change another topology.
+        return served.size() == 1 ? new TopologyName(served.get(0)) : TopologyName.UNSET.orLocal(terminal);
     }
 
     /** The topology that is wanted. Its nodes may have the address {@code embedded}. */

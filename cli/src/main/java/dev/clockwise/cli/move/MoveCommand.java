@@ -141,7 +141,7 @@ public final class MoveCommand implements Callable<Integer> {
                 .withForce(force)
                 .withSaving(!noSave)
                 .withPatience(Duration.ofSeconds(Numbers.whole("--patience", patience, 1, 10, "1")));
-        TopologyName origin = goal.origin();
+        TopologyName origin = goal.origin(terminal);
         if (origin.isCluster()) {
             ClusterMove.Settings settings =
                     new ClusterMove.Settings(options.throttle(), trust::addTo, allKeys, yes, force, json);

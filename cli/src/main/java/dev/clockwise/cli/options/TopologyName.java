@@ -1,11 +1,14 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.StandardInput;
+import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
@@ -14,13 +17,18 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.PublicAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Where a topology is kept: a file, {@code zk://…}, {@code etcd://…} or {@code cluster://…}. It prints without secrets. Immutable. */
 public final class TopologyName {
 
-    /** The value of a required option before it is parsed. */
+    /** The value of an option that was left out. */
     public static final TopologyName UNSET = new TopologyName("");
 
     private final String text;
@@ -36,6 +44,16 @@ public final class TopologyName {
     public TopologyName(String text, @Nullable StandardInput input) {
         this.text = text;
         this.input = text.equals(StandardInput.ARGUMENT) ? input : null;
+    }
+
+    /** Returns this name or, if it was left out, the topology that a local {@code up} serves. */
+    public TopologyName orLocal(Terminal terminal) {
+        return this != UNSET
+                ? this
+                : LocalUp.findTopology(terminal)
+                        .orElseThrow(
+                                () -> new Fault(
+                                        "no topology: name the one that the routers follow with -t, or start clockwise up for a demo"));
     }
 
     /** What reports call the topology. */
@@ -90,8 +108,18 @@ public final class TopologyName {
     /** The id of a cluster's node says where it is. Its address only adds the login, which no report or file may have. */
     private static Revision withoutAddresses(Revision revision) {
         Topology read = revision.topology();
-        List<Node> nodes =
-                read.nodes().stream().map(node -> node.withAddress(null)).toList();
+        List<Node> nodes = new ArrayList<>();
+        Set<Position> unassigned = IntStream.range(0, ClusterView.SLOTS)
+                .mapToObj(Position::of)
+                .collect(Collectors.toCollection(TreeSet::new));
+        for (Node node : read.nodes()) {
+            nodes.add(node.withAddress(null));
+            node.points().forEach(unassigned::remove);
+        }
+        if (!unassigned.isEmpty()) {
+            // Otherwise the placement would spread these slots over nodes that do not serve them.
+            nodes.add(Node.of("unassigned").withPoints(List.copyOf(unassigned)));
+        }
         return revision.withTopology(Topology.of(read.rule(), nodes).withEpoch(read.epoch()));
     }
 

@@ -42,7 +42,7 @@ public final class TopologyOptions {
             names = {"-t", "--topology"},
             paramLabel = "FILE",
             description =
-                    "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY; or a Redis Cluster, cluster://HOSTS. Verbs that only read it take - for standard input.")
+                    "The topology document (YAML or JSON): a file, zk://HOSTS/PATH or etcd://HOSTS/KEY; or a Redis Cluster, cluster://HOSTS. Verbs that only read it take - for standard input. Except in up, the default is the topology of a local clockwise up.")
     private @Nullable TopologyName file;
 
     @Option(
@@ -70,6 +70,13 @@ public final class TopologyOptions {
     /** Whether any option was given. */
     public boolean isGiven() {
         return file != null || nodes != null || points != null || placement != null;
+    }
+
+    /** Uses the topology of a local {@code up} if none was named. */
+    public void defaultToLocal(Terminal terminal) {
+        if (!namesNodes()) {
+            file = LocalUp.findTopology(terminal).orElse(null);
+        }
     }
 
     /** Whether a file or nodes are named. */
@@ -112,6 +119,7 @@ public final class TopologyOptions {
 
     /** The topology named. A terminal shows progress if this is slow. */
     public NamedTopology read(Terminal terminal) {
+        defaultToLocal(terminal);
         return Phase.of(terminal, "reading the topology", () -> read(terminal, false));
     }
 

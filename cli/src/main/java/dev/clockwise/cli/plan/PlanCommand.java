@@ -140,6 +140,9 @@ public final class PlanCommand implements Callable<Integer> {
         if (cold != null && keys == null) {
             throw new Fault("--cold lists which of the user's keys move: name them with --keys FILE");
         }
+        if (documents.isEmpty()) {
+            topology.defaultToLocal(terminal);
+        }
         if (isCluster()) {
             ClusterOptions.refuseOtherChanges(spec);
             ClusterOptions.refuse(

@@ -43,9 +43,9 @@ public final class RebalanceCommand implements Callable<Integer> {
 
     @Option(
             names = {"-t", "--topology"},
-            required = true,
             paramLabel = "STORE",
-            description = "What the routers follow: a file, zk://HOSTS/PATH, etcd://HOSTS/KEY or cluster://HOSTS.")
+            description =
+                    "What the routers follow: a file, zk://HOSTS/PATH, etcd://HOSTS/KEY or cluster://HOSTS. Default: that of a local clockwise up.")
     private TopologyName store = TopologyName.UNSET;
 
     @Mixin
@@ -70,6 +70,7 @@ public final class RebalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        store = store.orLocal(terminal);
         if ((yes && !move) || (move && json)) {
             throw new Fault(
                     "--yes goes with --move, and --json without it: leave one out, or run the command that the JSON names");

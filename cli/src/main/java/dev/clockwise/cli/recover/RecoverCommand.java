@@ -49,9 +49,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = {"-t", "--topology"},
-            required = true,
             paramLabel = "STORE",
-            description = "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+            description =
+                    "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY. Default: that of a local clockwise up.")
     private TopologyName store = TopologyName.UNSET;
 
     @Mixin
@@ -70,6 +70,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        store = store.orLocal(terminal);
         MoveOptions options = MoveOptions.of(Publisher.command(spec)).withNodes(trust::addTo);
         try (TopologySource source =
                 Phase.of(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {

@@ -14,9 +14,9 @@ abstract class StoreCommand implements Callable<Integer> {
 
     @Option(
             names = {"-t", "--topology"},
-            required = true,
             paramLabel = "STORE",
-            description = "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY.")
+            description =
+                    "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY. Default: that of a local clockwise up.")
     TopologyName store = TopologyName.UNSET;
 
     @Option(names = "--json", description = "One JSON document.")
@@ -31,6 +31,7 @@ abstract class StoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        store = store.orLocal(terminal);
         try (Versions versions = Phase.of(terminal, "reading the topology", () -> new Versions(store))) {
             return run(versions);
         }

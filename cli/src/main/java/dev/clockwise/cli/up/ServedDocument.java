@@ -3,11 +3,13 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
+import dev.clockwise.cli.options.LocalUp;
 import dev.clockwise.cli.terminal.EndSignal;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Version;
+import dev.clockwise.local.Watchdog;
 import dev.clockwise.server.Server;
 import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
@@ -43,7 +45,10 @@ final class ServedDocument {
         try (EndSignal signal = new EndSignal(); // closed last, so that the log is written before the end
                 Logs logs = Logs.start(terminal.error(), log, System::nanoTime);
                 Server server = Server.start(document, EmbeddingSource::named);
-                Admin admin = admin(document.admin(), server)) {
+                Admin admin = admin(document.admin(), server);
+                Watchdog registration = LocalUp.register(
+                        admin,
+                        document.clusters().stream().map(Cluster::topology).toList())) {
             PageAddress.report(terminal, admin, open);
             warn(document);
             server.clusters().forEach(this::report);

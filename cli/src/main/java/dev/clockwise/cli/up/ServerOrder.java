@@ -3,6 +3,7 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.OutputFiles;
+import dev.clockwise.cli.files.PrivateFolders;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Fault;
 import java.io.BufferedReader;
@@ -11,9 +12,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,31 +49,9 @@ public final class ServerOrder implements AutoCloseable {
 
     private static Map<Path, Path> desks() {
         Map<Path, Path> desks = new TreeMap<>();
-        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(temporary, ServerDesk.PREFIX + "*")) {
-            for (Path folder : folders) {
-                servedAt(folder).ifPresent(file -> desks.put(file, folder.resolve(ServerDesk.SOCKET)));
-            }
-        } catch (IOException ignored) {
-            // Without a temporary folder there are no embedded nodes.
-        }
+        PrivateFolders.read(ServerDesk.PREFIX, ServerDesk.SERVES)
+                .forEach((folder, file) -> desks.put(Path.of(file), folder.resolve(ServerDesk.SOCKET)));
         return desks;
-    }
-
-    /** Anybody can make a folder of such a name, and would get our keys. So it must have the owner that our files get. */
-    private static Optional<Path> servedAt(Path folder) {
-        try {
-            Path own = Files.createTempFile("clockwise-", "");
-            try {
-                return Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))
-                        ? Optional.of(Path.of(Files.readString(folder.resolve(ServerDesk.SERVES))))
-                        : Optional.empty();
-            } finally {
-                Files.delete(own);
-            }
-        } catch (IOException justEnded) {
-            return Optional.empty();
-        }
     }
 
     /** The topology with a new, empty server in place of each address {@code embedded}. */

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
+import dev.clockwise.cli.options.LocalUp;
 import dev.clockwise.cli.options.Numbers;
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.options.TopologyOptions;
@@ -13,6 +14,7 @@ import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.local.Watchdog;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
@@ -230,7 +232,8 @@ public final class UpCommand implements Callable<Integer> {
                 TopologySource source = demo == null ? source(inside, asked) : ClusterSource.open(demo.name());
                 RedisListener listener =
                         RedisListener.start(source, options(at, loops).withHotKeys(hotKeys()));
-                Admin admin = admin(operators, listener, source)) {
+                Admin admin = admin(operators, listener, source);
+                Watchdog registration = LocalUp.register(admin, List.of(servedName(source)))) {
             listener.startPresence();
             PageAddress.report(terminal, admin, open);
             report(listener, admin, source, inside, demo);
@@ -243,6 +246,12 @@ public final class UpCommand implements Callable<Integer> {
             throw new Fault(e.getMessage() + "; nothing was started", e);
         }
         return Exit.FINE;
+    }
+
+    /** Returns the name by which other verbs can open the topology; empty for nodes given inline. */
+    private String servedName(TopologySource source) {
+        TopologyName given = topology.name();
+        return given != null ? given.withSecrets() : topology.namesNodes() ? "" : source.name();
     }
 
     private static @Nullable Admin admin(
@@ -343,6 +352,9 @@ public final class UpCommand implements Callable<Integer> {
         }
         if (demo != null) {
             demo.suggest(terminal);
+        }
+        if (admin != null) {
+            terminal.line("  clockwise status");
         }
         if (celebrity) {
             terminal.line("  clockwise hot");

@@ -116,6 +116,10 @@ final class Follower implements Store.Watcher {
             return true;
         } catch (DocumentException e) {
             return false;
+        } catch (RuntimeException e) {
+            feed.fail(new StoreException(store.name(), "reading it failed: " + e, e));
+            refreshAfter(RETRY, retryIsDue);
+            return false;
         } finally {
             feed.tell();
         }
@@ -168,7 +172,7 @@ final class Follower implements Store.Watcher {
             try {
                 take(written);
                 return true;
-            } catch (DocumentException e) {
+            } catch (RuntimeException e) {
                 return false;
             }
         }

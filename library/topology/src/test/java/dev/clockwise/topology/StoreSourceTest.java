@@ -43,6 +43,7 @@ class StoreSourceTest {
         private final List<Watcher> watchers = new ArrayList<>();
         private Optional<Content> content = Optional.empty();
         private boolean away;
+        private boolean defective;
         private int reads;
         private int readsAtWrite;
 
@@ -54,6 +55,9 @@ class StoreSourceTest {
         @Override
         public Optional<Content> read() {
             reads++;
+            if (defective) {
+                throw new IllegalStateException("a defect");
+            }
             if (away) {
                 throw new StoreException(name(), "is away");
             }
@@ -156,6 +160,18 @@ class StoreSourceTest {
         assertThat(listener.problems()).hasSize(1);
         put(at(7));
         assertThat(listener.recoveries()).isEqualTo(1);
+    }
+
+    @Test
+    void unexpectedReadFailureIsReportedAndRetried() {
+        put(at(7));
+        RecordingListener listener = start();
+        store.defective = true;
+        put(at(8));
+        assertThat(listener.problems()).singleElement().asString().contains("a defect");
+        store.defective = false;
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test

@@ -3,13 +3,14 @@ package dev.clockwise.inspect;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.Probes;
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.NodeOptions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a mover's {@link MoveReport} at a few nodes, for the page of the routers. A failure is ignored. Thread-safe. */
@@ -29,8 +30,7 @@ public final class MoveReporter implements AutoCloseable {
     public MoveReporter(List<Node> nodes, NodeOptions options) {
         probes = new Probes(options);
         this.nodes = nodes.stream().distinct().toList();
-        Future<?> unused =
-                probes.loop().scheduleWithFixedDelay(this::send, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> unused = BackgroundTasks.repeat(probes.loop(), Duration.ofMillis(EVERY_MILLIS), this::send);
     }
 
     /** The nodes of a topology at which reports are shown. */

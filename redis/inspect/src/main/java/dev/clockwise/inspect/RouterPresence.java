@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.RunningRouter;
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
@@ -76,7 +77,8 @@ public final class RouterPresence implements AutoCloseable {
     /** The same with seconds of another length, so that a test need not wait. */
     void start(Duration second) {
         router.watch((next, placement) -> coming(next), this::changed);
-        timer = router.loop().scheduleWithFixedDelay(this::tick, 0, second.toMillis(), TimeUnit.MILLISECONDS);
+        router.loop().execute(this::tick);
+        timer = BackgroundTasks.repeat(router.loop(), second, this::tick);
     }
 
     private CompletableFuture<?> coming(Revision next) {

@@ -1,11 +1,12 @@
 package dev.clockwise.server;
 
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.server.front.TlsFiles;
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -41,8 +42,7 @@ final class Background implements AutoCloseable {
 
     /** Looks at files every {@value TlsFiles#SECONDS_BETWEEN_LOOKS} seconds. */
     void often(Runnable look) {
-        ScheduledFuture<?> unused = files.scheduleWithFixedDelay(
-                look, TlsFiles.SECONDS_BETWEEN_LOOKS, TlsFiles.SECONDS_BETWEEN_LOOKS, TimeUnit.SECONDS);
+        var unused = BackgroundTasks.repeat(files, Duration.ofSeconds(TlsFiles.SECONDS_BETWEEN_LOOKS), look);
     }
 
     @Override

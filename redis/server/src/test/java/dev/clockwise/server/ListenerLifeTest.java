@@ -97,8 +97,8 @@ class ListenerLifeTest extends OnTwoServers {
                         HttpRequest.newBuilder(URI.create(admin.url() + "/ready"))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
-        assertThat(ready.statusCode()).isEqualTo(503);
-        assertThat(ready.body()).contains("past its deadline", "move --cancel");
+        assertThat(ready.statusCode()).as("the other keys are served").isEqualTo(200);
+        assertThat(ready.body()).contains("degraded", "move-stuck", "past its deadline", "move --cancel");
         assertThat(first.ask("GET " + moves)).isEqualTo(NULL);
     }
 

@@ -83,4 +83,13 @@ public abstract class ModuleArchitecture {
                     .isTrue();
         }
     }
+
+    /** An executor silently cancels a periodic task that throws. */
+    @Test
+    void periodicTasksAreScheduledThroughBackgroundTasks() {
+        assertThat(classes.stream()
+                        .filter(type -> !type.getSimpleName().equals("BackgroundTasks"))
+                        .flatMap(type -> type.getMethodCallsFromSelf().stream()))
+                .noneMatch(call -> call.getName().matches("scheduleWithFixedDelay|scheduleAtFixedRate"));
+    }
 }

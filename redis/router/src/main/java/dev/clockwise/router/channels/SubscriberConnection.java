@@ -11,7 +11,6 @@ import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -175,7 +174,7 @@ final class SubscriberConnection implements PushListener {
     }
 
     private void checkLater() {
-        Future<?> unused = loop.loop().schedule(this::check, CHECK_SECONDS, TimeUnit.SECONDS);
+        loop.after(TimeUnit.SECONDS.toNanos(CHECK_SECONDS), this::check);
     }
 
     /** Ends the connection if it is not needed, or asks whether it is there. */
@@ -188,7 +187,7 @@ final class SubscriberConnection implements PushListener {
             connection.close();
             return;
         }
-        CompletableFuture<?> unused = ping();
         checkLater();
+        CompletableFuture<?> unused = ping();
     }
 }

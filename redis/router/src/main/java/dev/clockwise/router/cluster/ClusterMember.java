@@ -7,7 +7,8 @@ import java.util.Set;
  * One line of {@code CLUSTER NODES}. Immutable.
  *
  * @param id the cluster's own id of 40 digits
- * @param server {@code HOST:PORT} where a client reaches it; its id in a topology
+ * @param server {@code HOST:PORT} where a client reaches it; its id in a topology. Without an address, it is
+ *     {@code noaddr-} and the start of the id
  * @param ip as the nodes know it; it may be empty
  * @param hostname as it announces it; it may be empty
  * @param primaryId the id of its primary; empty unless it is a replica
@@ -28,12 +29,19 @@ public record ClusterMember(
         long epoch,
         List<Range> slots) {
 
+    static final String NO_ADDRESS_PREFIX = "noaddr-";
+
     /** The slots from one to another, both included. */
     public record Range(int first, int last) {}
 
     /** Whether it is a primary whose address the cluster knows. It may own no slot. */
     public boolean isPrimary() {
-        return flags.contains("master") && !flags.contains("handshake") && !flags.contains("noaddr");
+        return flags.contains("master") && !flags.contains("handshake") && hasAddress();
+    }
+
+    /** Returns whether the cluster knows its address. A node loses it when it restarts without its {@code nodes.conf}. */
+    public boolean hasAddress() {
+        return port > 0 && !flags.contains("noaddr");
     }
 
     /** Whether it copies a primary. */

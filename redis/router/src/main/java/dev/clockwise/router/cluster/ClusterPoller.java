@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Asks servers for their view, over one connection each. Used in one event loop. */
 final class ClusterPoller {
@@ -29,16 +30,21 @@ final class ClusterPoller {
         this.dialer = new Dialer(environment, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE);
     }
 
-    /** The view of the server at {@code HOST:PORT}. */
-    CompletableFuture<ClusterView> ask(String server) {
+    /** Returns the view of the server at {@code HOST:PORT}. If no endpoint type is given, the server is asked for that too. */
+    CompletableFuture<ClusterView> ask(String server, @Nullable EndpointType knownType) {
         Node node = address.node(server);
         NodeConnection connection = connections.get(server);
         if (connection == null || connection.isClosed()) {
             connection = NodeConnection.exclusive(node, RedisProtocol.CONTROL, dialer, any -> 0, id -> {});
             connections.put(server, connection);
         }
+        CompletableFuture<EndpointType> type = knownType != null
+                ? CompletableFuture.completedFuture(knownType)
+                : InternalCommand.send(connection, "CLUSTER", "SLOTS")
+                        .thenApply(slots -> EndpointType.of(slots, NodeAddress.of(node)))
+                        .exceptionally(forbidden -> EndpointType.fallback(NodeAddress.of(node)));
         return InternalCommand.send(connection, "CLUSTER", "NODES")
-                .thenApply(reply -> ClusterView.parse(reply.toString(), NodeAddress.of(node)));
+                .thenCombine(type, (reply, endpointType) -> address.parseView(server, reply.toString(), endpointType));
     }
 
     /** Whether the server has not answered the last question yet. */

@@ -3,6 +3,7 @@ package dev.clockwise.router.cluster;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
@@ -16,18 +17,21 @@ import dev.clockwise.topology.text.Wording;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Follows the topology of a Redis Cluster. A router on this source follows redirects, and leaves failover to the cluster.
@@ -45,11 +49,16 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on methods
 public final class ClusterSource implements TopologySource, ClusterFeed {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterSource.class);
+
     private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long URGENT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** So long only older views must come until one is believed. Then the cluster was probably created anew. */
-    private static final long OLDER_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** Without a usable view for this long, the topology is stale, and an older view or a rebuilt cluster is accepted. */
+    private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /** How often the seeds are checked, and the endpoint type is read again. */
+    private static final long REVALIDATE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final ClusterAddress address;
     private final UnaryOperator<NodeOptions> options;
@@ -61,6 +70,9 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private volatile ClusterState state;
     private volatile long redirectedAt;
     private volatile long stalledAt;
+    private volatile List<String> foreignSeeds = List.of();
+    private ClusterIdentity identity = new ClusterIdentity();
+    private long revalidatedAt;
     private long askedAt;
     private long adoptedAt;
     private int turn;
@@ -77,6 +89,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         this.feed = new TopologyFeed(address.toString(), Revision.of(state.topology()));
         askedAt = now();
         adoptedAt = askedAt;
+        revalidatedAt = askedAt;
         redirectedAt = askedAt - CALM_NANOS;
         stalledAt = redirectedAt;
     }
@@ -96,8 +109,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         EventLoops loops = EventLoops.start("clockwise-cluster", 1);
         try {
             ClusterSource source = new ClusterSource(address, options, loops);
-            Future<?> unused =
-                    source.loop.scheduleWithFixedDelay(source::tick, URGENT_NANOS, URGENT_NANOS, TimeUnit.NANOSECONDS);
+            var unused = BackgroundTasks.repeat(source.loop, Duration.ofNanos(URGENT_NANOS), source::tick);
             return source;
         } catch (RuntimeException e) {
             loops.close();
@@ -106,25 +118,42 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     private ClusterView firstView() {
+        Map<String, CompletableFuture<ClusterView>> answers = new LinkedHashMap<>();
+        address.seeds()
+                .forEach(seed -> answers.put(
+                        seed,
+                        CompletableFuture.completedFuture(seed)
+                                .thenComposeAsync(server -> poller.ask(server, null), loop)));
+        Map<String, ClusterView> views = new LinkedHashMap<>();
         List<String> problems = new ArrayList<>();
-        for (String seed : address.seeds()) {
+        answers.forEach((seed, answer) -> {
             try {
-                ClusterView view = CompletableFuture.completedFuture(seed)
-                        .thenComposeAsync(poller::ask, loop)
-                        .join();
-                if (hasSlots(view)) {
-                    return view;
+                if (answer.join().owners().isEmpty()) {
+                    problems.add(seed + " knows no node with slots: name a member, or run redis-cli --cluster create");
+                } else {
+                    views.put(seed, answer.join());
                 }
-                problems.add(seed + " knows no node with slots: name a member, or run redis-cli --cluster create");
             } catch (CompletionException e) {
                 problems.add(ClusterPoller.why(seed, e));
             }
+        });
+        if (views.isEmpty()) {
+            throw new StoreException(address.toString(), "the cluster cannot be read: " + Wording.list(problems, 3));
         }
-        throw new StoreException(address.toString(), "the cluster cannot be read: " + Wording.list(problems, 3));
+        ClusterView elected = ClusterIdentity.elect(address, views);
+        views.forEach((seed, view) -> recordSeed(seed, view, elected));
+        identity.recordAdopted(elected);
+        return elected;
     }
 
-    private static boolean hasSlots(ClusterView view) {
-        return view.primaries().stream().anyMatch(member -> !member.slots().isEmpty());
+    private void recordSeed(String seed, ClusterView view, ClusterView current) {
+        if (identity.recordSeed(seed, view, current)) {
+            LOG.warn(
+                    "seed {} of {} belongs to another cluster: unless this one was rebuilt, remove the seed",
+                    seed,
+                    address);
+        }
+        foreignSeeds = identity.foreignSeeds();
     }
 
     private long now() {
@@ -132,7 +161,12 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     private void tick() {
-        if (deferred || state.isTroubled() || now() - stalledAt < CALM_NANOS || now() - askedAt >= CALM_NANOS) {
+        if (now() - revalidatedAt >= REVALIDATE_NANOS) {
+            revalidatedAt = now();
+            address.seeds().stream().filter(seed -> !poller.isBusy(seed)).forEach(seed -> ask(seed, false));
+            // Always the same member, so that nodes with different settings do not make the topology flap.
+            state.members().stream().sorted().findFirst().ifPresent(server -> ask(server, true));
+        } else if (deferred || state.isTroubled() || now() - stalledAt < CALM_NANOS || now() - askedAt >= CALM_NANOS) {
             askNext();
         }
     }
@@ -140,38 +174,78 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     /** Members are asked in turn. The seeds count too while none of them answers, because their names may lead to new ones. */
     private void askNext() {
         Set<String> known = new LinkedHashSet<>(state.members());
-        if (known.isEmpty() || now() - adoptedAt > 2 * CALM_NANOS) {
+        if (known.isEmpty() || areMembersSilent()) {
             known.addAll(address.seeds());
         }
         List<String> servers = List.copyOf(known);
         for (int i = 0; i < servers.size(); i++) {
             String server = servers.get(Math.floorMod(turn++, servers.size()));
             if (!poller.isBusy(server)) {
-                ask(server);
+                ask(server, false);
                 return;
             }
         }
     }
 
-    private void ask(String server) {
+    private boolean areMembersSilent() {
+        return now() - adoptedAt > 2 * CALM_NANOS;
+    }
+
+    private boolean isStale() {
+        return now() - adoptedAt > STALE_NANOS;
+    }
+
+    private void ask(String server, boolean readEndpointType) {
         askedAt = now();
-        CompletableFuture<?> unused = poller.ask(server)
-                .thenAccept(this::consider)
+        boolean isFallbackSeed = areMembersSilent() && !state.members().contains(server);
+        CompletableFuture<?> unused = poller.ask(
+                        server,
+                        readEndpointType || isFallbackSeed ? null : state.view().endpointType())
+                .thenAccept(view -> consider(server, view))
                 .exceptionally(problem -> {
-                    if (now() - adoptedAt > OLDER_NANOS && !closed.get()) {
-                        feed.fail(new StoreException(
-                                name(), "no node reports the cluster: check the nodes and the network"));
-                        feed.tell();
-                    }
+                    reportIfStale(ClusterPoller.why(server, problem) + "; check the nodes and the network");
                     return null;
                 });
     }
 
-    private void consider(ClusterView view) {
-        ClusterState before = state;
-        if (!hasSlots(view) || (before.isNewerThan(view) && now() - adoptedAt < OLDER_NANOS)) {
-            return;
+    private void reportIfStale(String reason) {
+        if (isStale() && !closed.get()) {
+            feed.fail(new StoreException(
+                    name(),
+                    "no node reports the cluster: "
+                            + (foreignSeeds.isEmpty() ? reason : foreignReason(foreignSeeds.get(0)))));
+            feed.tell();
         }
+    }
+
+    private static String foreignReason(String server) {
+        return server + " belongs to another cluster; to serve that one, restart the router";
+    }
+
+    private void consider(String server, ClusterView view) {
+        if (address.seeds().contains(server)) {
+            recordSeed(server, view, state.view());
+        }
+        if (view.owners().isEmpty()) {
+            reportIfStale(server + " knows no node with slots; start the other nodes, or create the cluster");
+        } else if (state.view().isSameClusterAs(view)) {
+            if ((state.members().contains(server) || areMembersSilent()) && (!state.isNewerThan(view) || isStale())) {
+                adopt(view);
+            }
+        } else if (isStale() && identity.isRebuiltAs(view)) {
+            LOG.warn(
+                    "{} was rebuilt with new node ids: the router serves the new cluster, which may lack the old keys",
+                    address);
+            identity = new ClusterIdentity();
+            foreignSeeds = List.of();
+            adopt(view);
+        } else {
+            reportIfStale(foreignReason(server));
+        }
+    }
+
+    private void adopt(ClusterView view) {
+        ClusterState before = state;
         ClusterState next = ClusterState.of(view, address, before);
         // In a planned failover the old primary learns of its successor within milliseconds, and then redirects its
         // commands.
@@ -184,6 +258,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         }
         adoptedAt = now();
         state = next;
+        identity.recordAdopted(view);
         Revision current = feed.current();
         feed.adopt(next.differsFrom(before) ? current.then(next.topology()) : current);
         feed.tell();
@@ -215,7 +290,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         try {
             loop.execute(() -> {
                 if (!poller.isBusy(node.id())) {
-                    ask(node.id());
+                    ask(node.id(), false);
                 }
             });
         } catch (RejectedExecutionException afterClose) {
@@ -241,6 +316,21 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     @Override
     public boolean isMember(Node node) {
         return state.members().contains(node.id());
+    }
+
+    /** @hidden internal */
+    @Override
+    public boolean hasNodeId(String id) {
+        return state.view().withId(id).filter(ClusterMember::hasAddress).isPresent();
+    }
+
+    /**
+     * Returns the seeds that belong to another cluster.
+     *
+     * @hidden internal
+     */
+    public List<String> foreignSeeds() {
+        return foreignSeeds;
     }
 
     /** @hidden internal */

@@ -33,7 +33,7 @@ record ClusterState(
         Map<String, Node> primaries = new HashMap<>();
         Set<String> failing = new HashSet<>();
         for (ClusterMember member : view.primaries()) {
-            topology.node(member.server()).ifPresent(node -> {
+            topology.node(member.server()).filter(node -> member.hasAddress()).ifPresent(node -> {
                 primaries.put(NodeAddress.of(node).host() + ":" + member.port(), node);
                 primaries.put(member.ip() + ":" + member.port(), node);
                 primaries.put(member.hostname() + ":" + member.port(), node);
@@ -45,7 +45,8 @@ record ClusterState(
             }
         }
         Set<String> members = view.members().stream()
-                .filter(member -> !member.hasFailed() && (member.isPrimary() || member.isReplica()))
+                .filter(member ->
+                        member.hasAddress() && !member.hasFailed() && (member.isPrimary() || member.isReplica()))
                 .map(ClusterMember::server)
                 .collect(Collectors.toSet());
         return new ClusterState(
@@ -73,12 +74,9 @@ record ClusterState(
                 .collect(Collectors.toSet());
     }
 
-    /** Whether a view misses a failover that this one has, or is that of a node which has left the cluster. */
+    /** Returns whether another view of this cluster misses a failover that this one has. */
     boolean isNewerThan(ClusterView other) {
-        return other.epoch() < view.epoch()
-                || other.primaries().stream()
-                        .noneMatch(member -> !member.slots().isEmpty()
-                                && view.withId(member.id()).isPresent());
+        return other.epoch() < view.epoch();
     }
 
     /** Whether routers would do anything else under another state. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -23,7 +24,8 @@ import java.util.stream.IntStream;
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
-public record ClusterView(ClusterMember self, List<ClusterMember> members, List<OpenSlot> open) {
+public record ClusterView(
+        ClusterMember self, List<ClusterMember> members, List<OpenSlot> open, EndpointType endpointType) {
 
     /** How many slots a cluster has. */
     public static final int SLOTS = 16_384;
@@ -36,13 +38,17 @@ public record ClusterView(ClusterMember self, List<ClusterMember> members, List<
     /** A slot that is on its way from or to the node with the id {@code peerId}. */
     public record OpenSlot(int slot, boolean importing, String peerId) {}
 
+    /** Parses the reply of a cluster whose endpoint type is not known. */
+    public static ClusterView parse(String reply, NodeAddress asked) {
+        return parse(reply, asked, EndpointType.fallback(asked));
+    }
+
     /**
-     * Reads the reply of the node at {@code asked}. With TLS, announced host names take the place of IP addresses, because
-     * certificates name those.
+     * Parses the reply of the node at {@code asked}.
      *
      * @throws IllegalArgumentException if it is no such reply
      */
-    public static ClusterView parse(String reply, NodeAddress asked) {
+    static ClusterView parse(String reply, NodeAddress asked, EndpointType endpointType) {
         List<ClusterMember> members = new ArrayList<>();
         List<OpenSlot> open = new ArrayList<>();
         for (String text : reply.lines().filter(line -> !line.isBlank()).toList()) {
@@ -50,16 +56,17 @@ public record ClusterView(ClusterMember self, List<ClusterMember> members, List<
             if (!line.matches()) {
                 throw new IllegalArgumentException("CLUSTER NODES has an unknown line: " + Failure.shown(text));
             }
-            members.add(member(line, asked, open));
+            members.add(member(line, asked, endpointType, open));
         }
         ClusterMember self = members.stream()
                 .filter(member -> member.flags().contains("myself"))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("CLUSTER NODES does not name the node itself"));
-        return new ClusterView(self, List.copyOf(members), List.copyOf(open));
+        return new ClusterView(self, List.copyOf(members), List.copyOf(open), endpointType);
     }
 
-    private static ClusterMember member(Matcher line, NodeAddress asked, List<OpenSlot> open) {
+    private static ClusterMember member(
+            Matcher line, NodeAddress asked, EndpointType endpointType, List<OpenSlot> open) {
         List<ClusterMember.Range> slots = new ArrayList<>();
         for (Matcher slot = SLOT.matcher(line.group("slots")); slot.find(); ) {
             if (slot.group(1) != null) {
@@ -73,11 +80,14 @@ public record ClusterView(ClusterMember self, List<ClusterMember> members, List<
         }
         String ip = line.group("ip");
         String hostname = line.group("hostname") == null ? "" : line.group("hostname");
-        String host = asked.tls() && !hostname.isEmpty() ? hostname : ip.isEmpty() ? asked.host() : ip;
+
         int port = Integer.parseInt(line.group("port"));
+        String server = port == 0 || line.group("flags").contains("noaddr")
+                ? ClusterMember.NO_ADDRESS_PREFIX + line.group("id").substring(0, 8)
+                : new NodeAddress(endpointType.host(ip, hostname, asked), port, false, null, null).toString();
         return new ClusterMember(
                 line.group("id"),
-                new NodeAddress(host, port, false, null, null).toString(),
+                server,
                 ip,
                 hostname,
                 port,
@@ -93,11 +103,30 @@ public record ClusterView(ClusterMember self, List<ClusterMember> members, List<
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** The primaries that own slots, and those without slots that are not suspected. */
+    /** Returns the owners of slots, even without an address, and the primaries without slots that are not suspected. */
     public List<ClusterMember> primaries() {
         return members.stream()
-                .filter(member -> member.isPrimary() && !(member.slots().isEmpty() && member.isSuspected()))
+                .filter(member -> !member.slots().isEmpty() || (member.isPrimary() && !member.isSuspected()))
                 .toList();
+    }
+
+    /** Returns the members that own slots. */
+    public List<ClusterMember> owners() {
+        return members.stream().filter(member -> !member.slots().isEmpty()).toList();
+    }
+
+    /**
+     * Returns whether another view lists most of the owners in this one, by node id. One shared id proves nothing, because a
+     * node keeps its id when it leaves for another cluster.
+     */
+    boolean isSameClusterAs(ClusterView other) {
+        Set<String> ids = other.members.stream().map(ClusterMember::id).collect(Collectors.toSet());
+        return !other.owners().isEmpty()
+                && 2
+                                * owners().stream()
+                                        .filter(owner -> ids.contains(owner.id()))
+                                        .count()
+                        > owners().size();
     }
 
     /** The highest config epoch. It rises with each failover. */

@@ -18,6 +18,9 @@ import java.util.function.Consumer;
 
 /** The step of the handshake that admits a channel only if its version passes the server's {@link Fence}. Used in one event loop. */
 public final class Fencing implements Handshake.Step {
+    /** The start of the reason for refusing a server that has seen a newer topology. */
+    public static final String FENCED = "it is fenced at version ";
+
     /** How often a router behind a fence looks whether its new table is there. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -70,8 +73,8 @@ public final class Fencing implements Handshake.Step {
         } else if (fence <= handshake.version()) {
             handshake.restart(fence);
         } else if (handshake.role() == Role.MOVER) {
-            handshake.refuse("it is fenced at version " + fence + ", and this command works under version "
-                    + handshake.namedVersion() + ": the topology has changed");
+            handshake.refuse(FENCED + fence + ", and this command works under version " + handshake.namedVersion()
+                    + ": the topology has changed");
         } else if (!handshake.isOver()) {
             readDocument(handshake, fence);
         }
@@ -91,7 +94,7 @@ public final class Fencing implements Handshake.Step {
         highestFence.accumulateAndGet(fence, Math::max);
         CompletableFuture<?> unused = storedVersion().whenComplete((stored, problem) -> {
             if (problem == null && stored < fence) {
-                handshake.refuse("it is fenced at version " + fence + ", and the source has version " + stored
+                handshake.refuse(FENCED + fence + ", and the source has version " + stored
                         + " only: publish the newest topology there with version " + fence + " or more;"
                         + " only if no keys were moved, send DEL clockwise:fence to the server itself");
             } else {
@@ -108,8 +111,8 @@ public final class Fencing implements Handshake.Step {
             Future<?> unused =
                     loop.schedule(() -> awaitTable(handshake, fence, deadline), LOOK_NANOS, TimeUnit.NANOSECONDS);
         } else {
-            handshake.refuse("it is fenced at version " + fence + ", and this router knows version "
-                    + handshake.version() + " only: it waits until it has the newer topology");
+            handshake.refuse(FENCED + fence + ", and this router knows version " + handshake.version()
+                    + " only: it waits until it has the newer topology");
         }
     }
 

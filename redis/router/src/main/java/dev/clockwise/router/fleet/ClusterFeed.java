@@ -37,4 +37,7 @@ public interface ClusterFeed {
 
     /** Whether this server belongs to the cluster and has not failed. It may be a replica by now. */
     boolean isMember(Node node);
+
+    /** Returns whether a reply to {@code CLUSTER MYID} names a member of this cluster. */
+    boolean hasNodeId(String id);
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
@@ -66,7 +67,7 @@ public final class ConnectionPool {
     private void sweep() {
         for (ArrayDeque<Idle> kept : idle.values()) {
             while (!kept.isEmpty() && loop.nanoTime() - kept.getFirst().since() >= IDLE_NANOS) {
-                kept.removeFirst().connection().close();
+                BackgroundTasks.runGuarded(kept.removeFirst().connection()::close);
             }
         }
         idle.values().removeIf(ArrayDeque::isEmpty);

@@ -1,6 +1,7 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Endpoint;
@@ -11,6 +12,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeObserver;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.node.SentinelStatus;
 import dev.clockwise.router.node.Versions;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
@@ -144,7 +146,7 @@ public final class FleetLoop {
             if (newTopology) {
                 updateConnections();
             }
-            watchers.forEach(watcher -> watcher.changed(table));
+            watchers.forEach(watcher -> BackgroundTasks.runGuarded(() -> watcher.changed(table)));
         }
     }
 
@@ -269,6 +271,16 @@ public final class FleetLoop {
         return shared.values().stream().flatMap(List::stream).toList();
     }
 
+    /** Returns the problems of a node's Sentinels. Thread-safe. */
+    public SentinelStatus sentinelStatus(Node node) {
+        return dialer.sentinelStatus(node);
+    }
+
+    /** Returns why some event loop cannot connect to a node; null if all can. Thread-safe. */
+    public @Nullable String connectFailure(Node node) {
+        return state.connectFailure(node);
+    }
+
     /** The status of each shared connection. */
     public List<ConnectionStatus> connectionStatuses() {
         return allShared().stream().map(NodeConnection::status).toList();
@@ -279,9 +291,9 @@ public final class FleetLoop {
         return loop.ticker().nanoTime();
     }
 
-    /** Runs a task in this loop after so many nanoseconds. */
+    /** Runs a task in this loop after a delay, and logs what it throws. A periodic task schedules its next run first. */
     public void after(long nanos, Runnable task) {
-        Future<?> unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+        Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), nanos, TimeUnit.NANOSECONDS);
     }
 
     /** The Redis Cluster behind the table; null for plain servers. */

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of a router: the latest table of them, and how each serves. Changes happen one at a time, and are reported in their
@@ -89,6 +90,9 @@ final class FleetState {
         for (Node node : now.nodes()) {
             if (!Endpoint.of(node).isIn(before)) {
                 healths.put(node.id(), health(node));
+                if (next.isCluster()) {
+                    reachability.forget(MovingKeys.server(node)); // left from an earlier time as a primary
+                }
             }
         }
         for (Node node : table.activeOrJoining()) {
@@ -150,6 +154,14 @@ final class FleetState {
         reach(known -> known.refused(server, loop, why));
         if (before != null && !before.equals(why)) {
             showReach();
+        }
+    }
+
+    @Nullable
+    String connectFailure(Node node) {
+        String server = MovingKeys.server(node);
+        synchronized (this) {
+            return reachability.cause(server);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.InternalCommand;
@@ -48,6 +49,11 @@ final class HealthChecks implements AutoCloseable {
     }
 
     private void check() {
+        BackgroundTasks.runGuarded(this::checkAll);
+        schedule();
+    }
+
+    private void checkAll() {
         for (Node node : loop.table().active()) {
             NodeConnection connection = loop.to(node);
             if (!connection.isReady()) {
@@ -64,7 +70,6 @@ final class HealthChecks implements AutoCloseable {
             // The target of a move gets no command whose refusal would show a failover.
             loop.table().joining().forEach(node -> primaries.check(loop.to(node), false));
         }
-        schedule();
     }
 
     private Call ping(Node node) {

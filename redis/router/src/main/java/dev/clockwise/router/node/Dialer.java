@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.Node;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -70,6 +71,12 @@ public final class Dialer {
         return address.group() == null ? null : groups.apply(address.group());
     }
 
+    /** Returns the problems of a node's Sentinels. Thread-safe. */
+    public SentinelStatus sentinelStatus(Node node) {
+        SentinelGroup group = group(NodeAddress.of(node));
+        return group == null ? SentinelStatus.HEALTHY : group.status();
+    }
+
     /** How long to wait before the next connect, after so many failures in a row. */
     long backoffNanos(int failures) {
         return options.backoffNanos(failures, environment.random());
@@ -138,6 +145,10 @@ public final class Dialer {
     }
 
     private void connect(NodeAddress address, NodeLink link, boolean forClient) {
+        if (address.host().equals(NodeAddress.UNKNOWN_HOST)) {
+            link.lose(Cause.of("the cluster knows no address for it"));
+            return;
+        }
         if (forClient && !environment.descriptors().takeForConnection()) {
             link.lose(Cause.of(Descriptors.NONE_LEFT));
             return;

@@ -38,6 +38,9 @@ public record NodeAddress(
     /** The address of a node that waits for {@code clockwise up} to start its server. It names no host. */
     public static final String EMBEDDED = "embedded";
 
+    /** The host of a cluster node that has lost its address. It is never resolved. */
+    public static final String UNKNOWN_HOST = "noaddr.invalid";
+
     /** The remedy for a user or password that cannot be distinguished from the rest of an address. */
     public static final String ENCODE_LOGIN =
             "in the user and password, write / as %2F, ? as %3F, # as %23, % as %25, a space as %20 and @ as %40";

@@ -257,7 +257,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return Cause.of("TLS with it failed: " + why
                 + (refusesOurs
                         ? "; it wants a client certificate that it trusts: set nodes.tls.certificate or --nodes-certificate"
-                        : ""));
+                        : why.startsWith("No subject alternative")
+                                ? "; if a cluster certifies only the name in cluster://, add verify=seed"
+                                : ""));
     }
 
     /** What went wrong, for people, on one line. */

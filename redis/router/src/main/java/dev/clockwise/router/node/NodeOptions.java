@@ -68,7 +68,8 @@ public record NodeOptions(
                 name, connectTimeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, context);
     }
 
-    SslContext tlsContext() {
+    /** Returns {@link #tls}, or else a context with the authorities that Java trusts. */
+    public SslContext tlsContext() {
         return tls == null ? ByJava.TLS : tls;
     }
 

@@ -207,6 +207,11 @@ final class PendingCalls {
 
     private void timeUp() {
         timer = null;
+        BackgroundTasks.runGuarded(this::expireCalls);
+        watch();
+    }
+
+    private void expireCalls() {
         long now = loop.ticker().nanoTime();
         while (left(waiting, now) <= 0) {
             listener.notSentInTime(Objects.requireNonNull(nextWaiting()));
@@ -220,6 +225,5 @@ final class PendingCalls {
         if (first != null) {
             lookAt = listener.late(now, first.deadline, late.size());
         }
-        watch();
     }
 }

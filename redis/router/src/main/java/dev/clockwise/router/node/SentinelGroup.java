@@ -1,17 +1,17 @@
 package dev.clockwise.router.node;
 
 import io.netty.channel.EventLoop;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows the primary that some Sentinels watch, for all connections of a process to it. It listens to every Sentinel, acts
- * on the first that reports a switch, and asks them all each second. Of their answers the highest epoch counts.
+ * on the first that reports a switch, and asks them all each second. Within one replication group the highest
+ * epoch decides, and otherwise the majority.
  *
- * <p>It works in one event loop. {@link #join}, {@link #leave} and {@link #primary} are thread-safe.
+ * <p>It works in one event loop. {@link #join}, {@link #leave}, {@link #status} and {@link #primary} are thread-safe.
  */
 final class SentinelGroup {
 
@@ -36,6 +37,9 @@ final class SentinelGroup {
 
     /** If most Sentinels name another server with an old epoch for so many rounds, they were set up anew. */
     private static final int RESET_ROUNDS = 5;
+
+    /** After a failover the Sentinels need about two seconds to agree, so a shorter disagreement is not reported. */
+    private static final int DISAGREEMENT_ROUNDS = 4;
 
     /** A connection to the primary. It is called in its own event loop. */
     interface Follower {
@@ -59,14 +63,20 @@ final class SentinelGroup {
     private final List<SentinelLink> links;
     private final Map<Follower, EventLoop> followers = new LinkedHashMap<>();
 
-    /** The Sentinels whose last question has failed. */
-    private final Set<SentinelLink> unheard = new HashSet<>();
+    /** The reason for each Sentinel whose last query has failed. */
+    private final Map<SentinelLink, String> unreachable = new ConcurrentHashMap<>();
+
+    private volatile @Nullable String disagreement;
+    private int disagreementRounds;
+
+    /** The latest answer that the router follows. */
+    private @Nullable SentinelAnswer followed;
 
     private volatile @Nullable Server primary;
     private boolean polling;
     private boolean held;
     private long holds;
-    private long epoch = -1;
+
     private long askedAt;
     private int dissents;
     private int mostSentinels;
@@ -99,6 +109,10 @@ final class SentinelGroup {
         followers.remove(follower);
     }
 
+    SentinelStatus status() {
+        return new SentinelStatus(unreachable.values().stream().sorted().toList(), disagreement);
+    }
+
     private synchronized void tell(Consumer<Follower> news) {
         followers.forEach((follower, its) -> {
             try {
@@ -123,7 +137,7 @@ final class SentinelGroup {
         return CompletableFuture.completedFuture(known);
     }
 
-    /** The first answer may be stale, so the others get a moment. */
+    /** Waits for all Sentinels, but only briefly once a majority agrees. */
     private CompletableFuture<Server> find() {
         Server known = primary;
         if (known != null) {
@@ -134,32 +148,47 @@ final class SentinelGroup {
         }
         CompletableFuture<Server> found = new CompletableFuture<>();
         search = found;
-        List<CompletableFuture<SentinelLink.Answer>> answers =
-                links.stream().map(SentinelLink::ask).toList();
+        List<CompletableFuture<SentinelAnswer>> answers = askAll();
         Runnable decide = () -> {
-            answers.stream()
-                    .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
-                    .map(CompletableFuture::join)
-                    .max(Comparator.comparingLong(SentinelLink.Answer::epoch))
-                    .ifPresent(this::consider);
+            if (found.isDone()) {
+                return;
+            }
+            List<SentinelAnswer> received = received(answers);
+            noteDisagreement(received, 1);
+            SentinelAnswer.elect(received).ifPresent(this::follow);
             Server best = primary;
             if (best != null) {
                 found.complete(best);
             } else {
-                found.completeExceptionally(
-                        new IllegalStateException("no Sentinel names its primary; " + whyNot(answers)));
+                found.completeExceptionally(new IllegalStateException(
+                        received.isEmpty()
+                                ? "no Sentinel names its primary; " + whyNot(answers)
+                                : "its Sentinels disagree, without a majority: " + disagreement));
             }
         };
-        for (CompletableFuture<SentinelLink.Answer> answer : answers) {
-            CompletableFuture<?> unused = answer.thenRun(() -> after(STRAGGLER_NANOS, decide));
+        for (CompletableFuture<SentinelAnswer> answer : answers) {
+            CompletableFuture<?> unused = answer.thenRun(
+                    () -> majority(received(answers)).ifPresent(agreed -> after(STRAGGLER_NANOS, decide)));
         }
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, problem) -> decide.run());
         return found;
     }
 
+    private static List<SentinelAnswer> received(List<CompletableFuture<SentinelAnswer>> answers) {
+        return answers.stream()
+                .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
+                .map(CompletableFuture::join)
+                .toList();
+    }
+
+    /** Returns the answer that more than half of the listed Sentinels vote for. */
+    private Optional<SentinelAnswer> majority(List<SentinelAnswer> answers) {
+        return SentinelAnswer.elect(answers).filter(best -> best.votesIn(answers) > links.size() / 2);
+    }
+
     /** A refusal says more than a Sentinel that is down. */
-    private String whyNot(List<CompletableFuture<SentinelLink.Answer>> failed) {
+    private String whyNot(List<CompletableFuture<SentinelAnswer>> failed) {
         List<Throwable> problems = failed.stream()
                 .map(answer -> answer.handle((none, problem) -> problem).join())
                 .toList();
@@ -171,7 +200,7 @@ final class SentinelGroup {
     }
 
     private void after(long nanos, Runnable task) {
-        Future<?> unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+        Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), nanos, TimeUnit.NANOSECONDS);
     }
 
     private void pollLater() {
@@ -185,19 +214,23 @@ final class SentinelGroup {
         });
     }
 
+    private synchronized boolean isUnused() {
+        return followers.isEmpty();
+    }
+
     private synchronized boolean stopIfUnused() {
-        if (followers.isEmpty()) {
+        if (isUnused()) {
             polling = false;
             primary = null;
-            epoch = -1;
+            followed = null;
             links.forEach(SentinelLink::close);
         }
         return !polling;
     }
 
-    private List<CompletableFuture<SentinelLink.Answer>> askAll() {
+    private List<CompletableFuture<SentinelAnswer>> askAll() {
         askedAt = loop.ticker().nanoTime();
-        List<CompletableFuture<SentinelLink.Answer>> answers =
+        List<CompletableFuture<SentinelAnswer>> answers =
                 links.stream().map(SentinelLink::ask).toList();
         for (int i = 0; i < links.size(); i++) {
             SentinelLink link = links.get(i);
@@ -205,7 +238,7 @@ final class SentinelGroup {
                 if (problem == null) {
                     answered(link);
                     consider(answer);
-                } else if (primary != null && unheard.add(link)) {
+                } else if (!isUnused() && unreachable.put(link, link.why(problem)) == null) {
                     LOG.warn(
                             "a Sentinel of {} cannot be asked, so a failover can lose writes: {}",
                             address.name(),
@@ -217,7 +250,7 @@ final class SentinelGroup {
     }
 
     private void answered(SentinelLink link) {
-        if (unheard.remove(link) && unheard.isEmpty()) {
+        if (unreachable.remove(link) != null && unreachable.isEmpty()) {
             LOG.info("all Sentinels of {} answer again", address.name());
         }
         if (link.sentinels() > mostSentinels) {
@@ -230,31 +263,54 @@ final class SentinelGroup {
         }
     }
 
-    private void consider(SentinelLink.Answer answer) {
-        if (answer.epoch() > epoch) {
-            epoch = answer.epoch();
-            adopt(answer.server());
+    private void consider(SentinelAnswer answer) {
+        SentinelAnswer current = followed;
+        if (current != null && answer.supersedes(current)) {
+            follow(answer);
+        } else if (current != null && answer.agreesWith(current)) {
+            followed = answer; // it has the current replicas
         }
     }
 
-    private void countDissent(List<CompletableFuture<SentinelLink.Answer>> answers) {
+    private void follow(SentinelAnswer answer) {
+        followed = answer;
+        adopt(answer.primary());
+    }
+
+    private void countDissent(List<CompletableFuture<SentinelAnswer>> answers) {
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, problem) -> {
-                    List<SentinelLink.Answer> named = answers.stream()
-                            .filter(answer -> !answer.isCompletedExceptionally())
-                            .map(CompletableFuture::join)
-                            .toList();
-                    boolean agreed =
-                            named.size() > links.size() / 2 && Set.copyOf(named).size() == 1;
-                    boolean dissent = agreed
-                            && (named.get(0).epoch() < epoch
-                                    || !named.get(0).server().equals(primary));
-                    dissents = dissent ? dissents + 1 : 0;
-                    if (dissents == RESET_ROUNDS) {
-                        epoch = -1;
-                        consider(named.get(0));
+                    List<SentinelAnswer> received = received(answers);
+                    noteDisagreement(received, DISAGREEMENT_ROUNDS);
+                    Optional<SentinelAnswer> dissent = majority(received)
+                            .filter(best -> followed != null
+                                    && !(best.agreesWith(followed)
+                                            && received.stream()
+                                                    .anyMatch(answer -> answer.agreesWith(best)
+                                                            && answer.primary().equals(primary))));
+                    dissents = dissent.isPresent() ? dissents + 1 : 0;
+                    if (dissents >= RESET_ROUNDS) {
+                        follow(dissent.orElseThrow());
                     }
                 });
+    }
+
+    /** Reports Sentinels that have differed from each other, or from the router, for this many rounds. */
+    private void noteDisagreement(List<SentinelAnswer> answers, int minRounds) {
+        if (answers.stream()
+                .allMatch(answer -> answer.namesSamePrimary(followed == null ? answers.get(0) : followed))) {
+            disagreementRounds = 0;
+            disagreement = null;
+        } else if (++disagreementRounds >= minRounds) {
+            String text = answers.stream().map(SentinelAnswer::toString).collect(Collectors.joining(", "));
+            if (!text.equals(disagreement)) {
+                LOG.warn(
+                        "the Sentinels of {} disagree about its primary ({}): correct the ones that monitor the wrong server",
+                        address.name(),
+                        text);
+            }
+            disagreement = text;
+        }
     }
 
     private void heard(String channel, String text) {

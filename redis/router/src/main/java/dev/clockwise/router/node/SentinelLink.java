@@ -4,8 +4,10 @@ import dev.clockwise.Node;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -13,16 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** The connection to one Sentinel. It carries that Sentinel's events, and questions about one primary. Used in one event loop. */
 final class SentinelLink implements PushListener {
 
-    /** Where a Sentinel believes the primary is. The epoch rises with each failover. */
-    record Answer(SentinelGroup.Server server, long epoch) {}
-
     private final NodeAddress address;
     private final String name;
     private final Dialer dialer;
     private final BiConsumer<String, String> events;
     private @Nullable NodeConnection connection;
     private int sentinels;
-    private CompletableFuture<Answer> asked =
+    private CompletableFuture<SentinelAnswer> asked =
             CompletableFuture.failedFuture(new IllegalStateException("not asked yet"));
 
     /** {@code events} gets the channel and the text of each event. */
@@ -34,13 +33,17 @@ final class SentinelLink implements PushListener {
     }
 
     /** Asks, unless the last question is still open. */
-    CompletableFuture<Answer> ask() {
+    CompletableFuture<SentinelAnswer> ask() {
         if (asked.isDone()) {
             NodeConnection open = open();
             // The leader of a failover has the new epoch early. Until the end, only the second reply has the new
             // address.
-            asked = InternalCommand.send(open, "SENTINEL", "MASTER", name)
-                    .thenCombine(InternalCommand.send(open, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name), this::answer);
+            CompletableFuture<Value> master = InternalCommand.send(open, "SENTINEL", "MASTER", name);
+            CompletableFuture<Value> server = InternalCommand.send(open, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
+            CompletableFuture<Value> replicas = InternalCommand.send(open, "SENTINEL", "REPLICAS", name)
+                    .exceptionally(forbidden -> new Value.Nothing());
+            asked = CompletableFuture.allOf(master, server, replicas)
+                    .thenApply(done -> answer(master.join(), server.join(), replicas.join()));
         }
         return asked;
     }
@@ -75,13 +78,27 @@ final class SentinelLink implements PushListener {
         return open;
     }
 
-    private Answer answer(Value master, Value server) {
-        List<String> fields = words(master);
+    private SentinelAnswer answer(Value master, Value server, Value replicas) {
         List<String> at = words(server);
-        sentinels = 1 + Integer.parseInt(fields.get(fields.indexOf("num-other-sentinels") + 1));
-        return new Answer(
-                new SentinelGroup.Server(at.get(0), Integer.parseInt(at.get(1))),
-                Long.parseLong(fields.get(fields.indexOf("config-epoch") + 1)));
+        SentinelGroup.Server primary = new SentinelGroup.Server(at.get(0), Integer.parseInt(at.get(1)));
+        sentinels = 1 + Integer.parseInt(field(master, "num-other-sentinels"));
+        Set<String> groupServers = new HashSet<>();
+        if (replicas instanceof Value.Values listed) {
+            groupServers.add(addressOf(master));
+            listed.values().forEach(replica -> groupServers.add(addressOf(replica)));
+        }
+        String runId = addressOf(master).equals(primary.toString()) ? field(master, "runid") : "";
+        return new SentinelAnswer(
+                address.toString(), primary, runId, Long.parseLong(field(master, "config-epoch")), groupServers);
+    }
+
+    private static String addressOf(Value server) {
+        return field(server, "ip") + ":" + field(server, "port");
+    }
+
+    private static String field(Value server, String name) {
+        List<String> fields = words(server);
+        return fields.get(fields.lastIndexOf(name) + 1);
     }
 
     private static List<String> words(Value reply) {

@@ -106,6 +106,11 @@ public final class RedisRouter implements AutoCloseable {
         return Planner.server(table, policy, key, KeyPolicy.Use.READ);
     }
 
+    /** Returns the policy that routes each key. */
+    public KeyPolicy policy() {
+        return policy;
+    }
+
     /** The commands that are known now. */
     public CommandTable knownCommands() {
         return learned.table();

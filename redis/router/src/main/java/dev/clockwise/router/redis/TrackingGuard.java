@@ -84,7 +84,8 @@ final class TrackingGuard implements TableWatcher {
                 watched.remove(Endpoint.of(node));
                 return;
             }
-            CompletableFuture<?> unused = ask("INFO", "clients")
+            CompletableFuture<?> unused = CompletableFuture.completedFuture("clients")
+                    .thenCompose(section -> ask("INFO", section))
                     .thenCompose(info -> list(number(info, "tracking_clients")))
                     .thenCompose(listed -> closeStalled())
                     .whenComplete((done, problem) -> pollLater(problem == null));

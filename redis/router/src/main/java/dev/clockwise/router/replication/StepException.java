@@ -11,7 +11,8 @@ public final class StepException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    static final String LOST_TEXT = "it has restarted or was flushed, so it may lack keys";
+    /** The reason why a router refuses a server that has lost its incarnation. */
+    public static final String LOST_TEXT = "it has restarted or was flushed, so it may lack keys";
 
     /** What the failure means. */
     public enum Kind {

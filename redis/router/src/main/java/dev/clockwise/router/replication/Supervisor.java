@@ -91,10 +91,10 @@ public final class Supervisor implements TableWatcher {
             meter.problem = null;
             return;
         }
+        loop.after(TICK_NANOS, this::tick);
         if (ticks++ % TICKS_PER_POLL == 0) {
             pollAll(under);
         }
-        loop.after(TICK_NANOS, this::tick);
         act();
     }
 

@@ -114,7 +114,7 @@ public final class FailoverPolicy implements KeyPolicy, Readmission {
     }
 
     private static Route refused(Node node, String why) {
-        return new Route.Refused("NODEDOWN node " + node.quotedId() + " " + why);
+        return new Route.Refused(HealthCause.NODE_DOWN, node, "NODEDOWN node " + node.quotedId() + " " + why);
     }
 
     /** Remembers a key that was written at a stand-in, and shortens its life there. */

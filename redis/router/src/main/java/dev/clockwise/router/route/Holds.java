@@ -11,7 +11,7 @@ public final class Holds implements KeyPolicy {
     static final String OVERDUE = "TRYAGAIN a move holds these keys past its deadline, and this router cannot end it:"
             + " nothing was done; try again, or run clockwise move --cancel";
 
-    private static final Route HELD = new Route.Held();
+    private static final Route HELD = new Route.Held(null);
 
     private final KeyPolicy others;
 
@@ -28,7 +28,7 @@ public final class Holds implements KeyPolicy {
     @Override
     public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
         if ((table.isSwitching() || (use != Use.READ && table.revision().isHeld(key))) && table.moves(key)) {
-            return table.isOverdue() ? new Route.Refused(OVERDUE) : HELD;
+            return table.isOverdue() ? new Route.Refused(HealthCause.MOVE_STUCK, Node.NONE, OVERDUE) : HELD;
         }
         return others.route(table, owner, key, use);
     }

@@ -13,7 +13,7 @@ import dev.clockwise.router.fleet.RoutingTable;
  */
 public final class ReplicaPolicy implements KeyPolicy {
 
-    private static final Route HELD = new Route.Held();
+    private static final Route HELD = new Route.Held(null);
     private static final ThreadLocal<ReplicaSet> SETS = ThreadLocal.withInitial(ReplicaSet::new);
 
     private final ReplicationOptions options;
@@ -52,13 +52,15 @@ public final class ReplicaPolicy implements KeyPolicy {
         if (membership.isBehind()) {
             return heldOrRefused(
                     membership,
+                    HealthCause.STALE_TOPOLOGY,
+                    Node.NONE,
                     "TRYAGAIN the nodes have seen a topology newer than version " + membership.version()
                             + ", and this router cannot read it: nothing was done; check its connection to the store");
         }
         ReplicaSet set = SETS.get().load(membership, key);
         Holder primary = set.primary();
         if (primary == null) {
-            return new Route.Refused(noCopy(membership, set));
+            return new Route.Refused(HealthCause.NO_IN_SYNC_COPY, Node.NONE, noCopy(membership, set));
         }
         if (use != Use.READ) {
             return write(membership, set, primary);
@@ -68,6 +70,8 @@ public final class ReplicaPolicy implements KeyPolicy {
                 ? new Route.To(reader.node(), null)
                 : heldOrRefused(
                         membership,
+                        HealthCause.NO_IN_SYNC_COPY,
+                        Node.NONE,
                         down(membership, primary)
                                 + ", and no other in-sync copy of this key answers: nothing was sent; bring one of its nodes back; if all have restarted, run clockwise recover");
     }
@@ -99,6 +103,8 @@ public final class ReplicaPolicy implements KeyPolicy {
         if (unreachable != null) {
             return heldOrRefused(
                     membership,
+                    HealthCause.NODE_DOWN,
+                    unreachable.node(),
                     down(membership, unreachable)
                             + ", and it holds this key and has not been failed over: nothing was sent; see the router's log");
         }
@@ -109,6 +115,8 @@ public final class ReplicaPolicy implements KeyPolicy {
         return set.inSync() >= quorum
                 ? new Route.To(primary.node(), null)
                 : new Route.Refused(
+                        HealthCause.WRITE_QUORUM,
+                        Node.NONE,
                         "NOREPLICAS " + set.inSync() + " of this key's " + set.copies() + " copies are in sync, and "
                                 + quorum + " must be: nothing was sent; bring the nodes back, or lower minInSync");
     }
@@ -117,7 +125,8 @@ public final class ReplicaPolicy implements KeyPolicy {
         return "NODEDOWN " + holder + " is down (" + membership.cause(holder) + ")";
     }
 
-    private static Route heldOrRefused(Membership membership, String error) {
-        return membership.isPatient() ? HELD : new Route.Refused(error);
+    private static Route heldOrRefused(Membership membership, HealthCause cause, Node node, String error) {
+        Route.Refused refused = new Route.Refused(cause, node, error);
+        return membership.isPatient() ? new Route.Held(refused) : refused;
     }
 }

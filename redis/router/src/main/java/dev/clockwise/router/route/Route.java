@@ -25,10 +25,15 @@ public sealed interface Route {
     /**
      * Nobody serves it now.
      *
+     * @param node the node at fault; {@link Node#NONE} if it is no single node
      * @param error what the client gets
      */
-    record Refused(String error) implements Route {}
+    record Refused(HealthCause cause, Node node, String error) implements Route {}
 
-    /** It moves, and the command must wait for the next table. */
-    record Held() implements Route {}
+    /**
+     * The command must wait for the next table.
+     *
+     * @param onTimeout the refusal that follows unless a fault ends soon; null if the wait is planned
+     */
+    record Held(@Nullable Refused onTimeout) implements Route {}
 }

@@ -1,9 +1,9 @@
 package dev.clockwise.server.admin;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
-
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.server.OpenFiles;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.server.health.HealthMonitor;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
 import io.netty.buffer.Unpooled;
@@ -24,13 +24,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,8 @@ public final class Admin implements AutoCloseable {
     private final ScheduledExecutorService looks =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-admin-files", true));
     private final RouterMetrics metrics;
-    private final FleetPage fleet;
+    private final Map<String, FleetWatch> watches = new HashMap<>();
+    private final List<HealthMonitor> monitors;
     private final boolean lessonFirst;
     private final String scheme;
 
@@ -84,15 +86,18 @@ public final class Admin implements AutoCloseable {
         scheme = tls == null ? "http" : "https";
         gate = new Gate(options.token());
         metrics = new RouterMetrics(served);
-        fleet = new FleetPage(served);
+        served.clusters().forEach(cluster -> watches.put(cluster.name(), new FleetWatch(cluster)));
+        monitors = served.clusters().stream().map(ServedCluster::monitor).toList();
         lessonFirst = mayStartRedis;
         addOperators(served);
         addPage(served, options.token() != null, mayStartRedis);
         listener = new HttpListener(options, connections, this::serve);
-        ScheduledFuture<?> unusedTicks = looks.scheduleAtFixedRate(fleet::tick, 1, 1, SECONDS);
+        monitors.forEach(HealthMonitor::start);
+        var unusedTicks = BackgroundTasks.repeat(
+                looks, Duration.ofSeconds(1), () -> watches.values().forEach(FleetWatch::tick));
         if (tls != null) {
-            ScheduledFuture<?> unusedLooks = looks.scheduleWithFixedDelay(
-                    tls::refresh, TlsFiles.SECONDS_BETWEEN_LOOKS, TlsFiles.SECONDS_BETWEEN_LOOKS, SECONDS);
+            var unusedLooks =
+                    BackgroundTasks.repeat(looks, Duration.ofSeconds(TlsFiles.SECONDS_BETWEEN_LOOKS), tls::refresh);
         }
     }
 
@@ -105,13 +110,21 @@ public final class Admin implements AutoCloseable {
         PROBES.forEach((probe, full) -> {
             Page page = Objects.requireNonNull(pages.get(full));
             pages.put(probe, query -> {
-                int status = page.answer(Query.parse("")).status();
+                int status;
+                try {
+                    status = page.answer(full.equals("/ready") ? query.only("cluster") : Query.parse(""))
+                            .status();
+                } catch (BadQueryException namesTheClusters) {
+                    return Answer.json(400, document -> document.flag("ok", false));
+                }
                 return Answer.json(status, document -> document.flag("ok", status == 200));
             });
         });
         pages.put("/explain", lane.of(new ExplainPage(served, true)));
         pages.put("/hot", lane.of(new HotPage(served)));
         pages.put("/topology", lane.of(new TopologyPage(served)));
+        // It may wait for nodes, and must not delay the probes.
+        pages.put("/status", new Lane(AT_ONCE, connections / 2).of(new StatusPage(served, watches)));
     }
 
     private void addPage(Served served, boolean token, boolean mayStartRedis) {
@@ -149,6 +162,7 @@ public final class Admin implements AutoCloseable {
                 new LoadPage(served));
         facts.forEach((path, page) ->
                 pages.put(path, lane.of(query -> page.answer(query).withGzip())));
+        Page fleet = new FleetPage(served, watches);
         pages.put("/page/fleet", lane.of(query -> fleet.answer(query).withGzip()));
         Page whatIf = new WhatIfPage(served, mayStartRedis);
         pages.put(
@@ -291,7 +305,8 @@ public final class Admin implements AutoCloseable {
     public void close() {
         listener.close();
         var unusedLooks = looks.shutdownNow();
-        fleet.close();
+        watches.values().forEach(FleetWatch::close);
+        monitors.forEach(HealthMonitor::stop);
         lessonRedis.close();
     }
 }

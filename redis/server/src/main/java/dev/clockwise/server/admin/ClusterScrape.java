@@ -3,6 +3,7 @@ package dev.clockwise.server.admin;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.replication.ReplicationMeter;
+import dev.clockwise.server.health.Health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -18,6 +19,7 @@ import java.util.function.BiConsumer;
 record ClusterScrape(
         ServedCluster cluster,
         RoutingTable table,
+        Health health,
         List<LoopAnswer> answers,
         List<NodeFacts> states,
         List<NodeCounts> counts,
@@ -35,6 +37,7 @@ record ClusterScrape(
             all.add(new ClusterScrape(
                     cluster,
                     table,
+                    cluster.monitor().health(),
                     answers.get(i),
                     NodeFacts.of(cluster, table, answers.get(i)),
                     NodeCounts.of(fleet),

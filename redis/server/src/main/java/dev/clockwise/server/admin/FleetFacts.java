@@ -4,16 +4,15 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.topology.document.Member;
+import dev.clockwise.server.health.Health;
+import dev.clockwise.server.health.Problem;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a cluster stands at one moment.
  *
- * @param unavailable the share of keys without a reachable in-sync copy; 0 without replication
  * @param flows what the move under way moves; null without one, and after its switch
  * @param seen what one of the nodes reports
  */
@@ -21,7 +20,7 @@ record FleetFacts(
         ServedCluster cluster,
         RoutingTable table,
         List<Row> rows,
-        double unavailable,
+        Health health,
         @Nullable Flows flows,
         FleetProbe.Seen seen,
         List<KeyFacts> keys) {
@@ -65,6 +64,24 @@ record FleetFacts(
         }
     }
 
+    /** Returns the problem that keeps a node from serving its keys. */
+    Optional<Problem> faultOf(Row row) {
+        return health.problems().stream()
+                .filter(problem -> problem.node().equals(row.node()) && problem.isNodeFault())
+                .findFirst();
+    }
+
+    /** Returns the state of a node for the page and {@code /status}. */
+    String stateOf(Row row) {
+        return faultOf(row)
+                .map(fault -> switch (fault.cause()) {
+                    case NODE_REFUSES, CLUSTER_DOWN -> "refusing";
+                    case NODE_FLUSHED -> "flushed";
+                    default -> row.isReturning() ? "returning" : "down";
+                })
+                .orElse(row.facts().word());
+    }
+
     long commands() {
         return rows.stream().mapToLong(row -> row.figures().commands()).sum();
     }
@@ -104,20 +121,6 @@ record FleetFacts(
     /** Whether a node has listed its clients, and no mover was among them. */
     boolean lacksMover() {
         return seen.listed() && report().isEmpty();
-    }
-
-    /** Whether so many copies are lost that a key may have too few for a write. */
-    boolean lacksQuorum() {
-        int copies = Math.min(table.revision().storedReplicas(), table.active().size());
-        List<Member> absent = rows.stream()
-                .filter(row -> row.facts().isLostCopy())
-                .map(row -> Objects.requireNonNull(row.facts().replica()).member())
-                .toList();
-        int lost = table.revision()
-                .replication()
-                .map(section -> section.maxCopiesOn(table.topology(), absent))
-                .orElse(0);
-        return copies - lost < cluster.fleet().options().replication().quorum(copies);
     }
 
     /** About how many keys the refill of a node brings; 0 if that is unknown. */

@@ -1,12 +1,11 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
-import dev.clockwise.Placement;
 import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.inspect.Routers;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.server.admin.FleetFacts.Row;
+import dev.clockwise.server.health.Problem;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.json.Json;
@@ -15,92 +14,39 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** All that the fleet view shows of one cluster. The answer is bounded, and takes no time from an event loop. */
-final class FleetPage implements Page, AutoCloseable {
+final class FleetPage implements Page {
 
     private static final int MOST_NODES = 256;
     private static final int MOST_HISTORIES = 48;
     private static final int MOST_ROUTERS = 50;
-    private static final int MOST_KEYS = 5;
+    private static final int MAX_REFILLS = 5;
     private static final int LONGEST_TEXT = 200;
 
     private final Served served;
-    private final Map<String, Watch> watches = new HashMap<>();
+    private final Map<String, FleetWatch> watches;
 
-    /** What is kept for a cluster between two answers. Answers are made one at a time. */
-    private static final class Watch {
-        final NodeHistory history;
-        final FleetProbe probe;
-        private @Nullable Placement goal;
-        private @Nullable Flows flows;
-
-        Watch(ServedCluster cluster) {
-            history = new NodeHistory(cluster.fleet());
-            probe = new FleetProbe(cluster);
-        }
-
-        @Nullable
-        Flows flows(RoutingTable table, Optional<MoveReport> report) {
-            if (!table.isMoving()) {
-                return table.isCluster() ? report.map(Flows::of).orElse(null) : null;
-            }
-            Placement after = table.afterMove().placement();
-            if (after != goal) {
-                goal = after;
-                flows = Flows.between(table.placement(), after);
-            }
-            return flows;
-        }
-    }
-
-    FleetPage(Served served) {
+    FleetPage(Served served, Map<String, FleetWatch> watches) {
         this.served = served;
-        served.clusters().forEach(cluster -> watches.put(cluster.name(), new Watch(cluster)));
-    }
-
-    /** Call it each second. */
-    void tick() {
-        for (Watch watch : watches.values()) {
-            watch.history.sample(System.nanoTime());
-            watch.probe.closeIfIdle();
-        }
+        this.watches = watches;
     }
 
     @Override
     public Answer answer(Query query) {
         query.allow("cluster");
         ServedCluster cluster = served.askedOrAll(query).get(0);
-        Watch watch = Objects.requireNonNull(watches.get(cluster.name()));
-        RoutingTable table = cluster.fleet().table();
-        List<NodeFacts> nodes = NodeFacts.byHealth(cluster, table);
-        watch.probe.refresh(table, nodes);
+        FleetWatch watch = Objects.requireNonNull(watches.get(cluster.name()));
+        CompletableFuture<?> unused = watch.refresh();
+        FleetFacts fleet = watch.facts();
+        RoutingTable table = fleet.table();
         Balance balance = cluster.shares().of(table);
-        Map<String, Double> shares = new HashMap<>();
-        balance.nodes()
-                .forEach(each -> shares.put(each.node().id(), each.share().toDouble()));
-        FleetProbe.Seen seen = watch.probe.seen();
-        FleetFacts fleet = new FleetFacts(
-                cluster,
-                table,
-                nodes.stream()
-                        .map(node -> new Row(
-                                node,
-                                shares.getOrDefault(node.node().id(), 0.0),
-                                watch.history.of(node.status()),
-                                watch.probe.size(node.node())))
-                        .toList(),
-                cluster.unavailable().share(table, nodes),
-                watch.flows(table, seen.move()),
-                seen,
-                KeyFacts.of(cluster, MOST_KEYS));
         return Answer.json(200, json -> {
             json.text("cluster", cluster.name())
                     .array(
@@ -121,8 +67,8 @@ final class FleetPage implements Page, AutoCloseable {
             nodes(json, fleet);
             work(json, fleet);
             hotKeys(json, fleet);
-            routers(json, fleet, seen.routers());
-            history(json, watch.probe.history());
+            routers(json, fleet);
+            history(json, watch.history());
         });
     }
 
@@ -132,7 +78,7 @@ final class FleetPage implements Page, AutoCloseable {
                 .count();
     }
 
-    private static void write(Json json, Headline headline) {
+    static void write(Json json, Headline headline) {
         json.text("level", word(headline.level()))
                 .text("kind", headline.kind())
                 .text("title", headline.title())
@@ -164,13 +110,19 @@ final class FleetPage implements Page, AutoCloseable {
                             FleetProbe.Size size = row.size();
                             json.text("id", row.node().id())
                                     .weight("weight", row.node().weight())
-                                    .text("state", row.facts().word())
+                                    .text("state", fleet.stateOf(row))
                                     .text(
                                             "sync",
                                             replica == null
                                                     ? null
                                                     : replica.member().state().word())
-                                    .text("cause", Wording.cut(row.facts().cause(), LONGEST_TEXT))
+                                    .text(
+                                            "cause",
+                                            Wording.cut(
+                                                    fleet.faultOf(row)
+                                                            .map(Problem::detail)
+                                                            .orElse(row.facts().cause()),
+                                                    LONGEST_TEXT))
                                     .number("trouble", FleetFacts.trouble(row, all))
                                     .number("share", row.share())
                                     .number("commandsPerSecond", Math.round(figures.rate()))
@@ -196,7 +148,7 @@ final class FleetPage implements Page, AutoCloseable {
     }
 
     /** The move and the refills that are under way. */
-    private static void work(Json json, FleetFacts fleet) {
+    static void work(Json json, FleetFacts fleet) {
         if (fleet.isMoving()) {
             MoveReport report = fleet.report()
                     .orElse(new MoveReport(fleet.table().isSwitching() ? "hold" : "copy", 0, 0, List.of()));
@@ -212,7 +164,7 @@ final class FleetPage implements Page, AutoCloseable {
         }
         json.array(
                 "refills",
-                fleet.rows().stream().filter(Row::isRefilled).limit(MOST_KEYS).toList(),
+                fleet.rows().stream().filter(Row::isRefilled).limit(MAX_REFILLS).toList(),
                 row -> json.object(() -> json.text("node", row.node().id())
                         .number(
                                 "done",
@@ -234,12 +186,12 @@ final class FleetPage implements Page, AutoCloseable {
     }
 
     /** Each router of a Redis Cluster counts versions by itself, so they cannot be compared. */
-    private static void routers(Json json, FleetFacts fleet, List<Routers.Seen> routers) {
+    static void routers(Json json, FleetFacts fleet) {
         boolean compared = !fleet.table().isCluster();
         String own = fleet.cluster().fleet().options().nodes().name();
         json.array(
                 "routers",
-                routers.stream().limit(MOST_ROUTERS).toList(),
+                fleet.seen().routers().stream().limit(MOST_ROUTERS).toList(),
                 router -> json.object(() -> json.text("name", Wording.cut(router.name(), LONGEST_TEXT))
                         .text("host", router.host())
                         .flag("own", router.name().equals(own))
@@ -259,10 +211,5 @@ final class FleetPage implements Page, AutoCloseable {
                         .text("command", Wording.cut(Wording.plain(entry.command()), LONGEST_TEXT))
                         .text("state", entry.revision().state().word())
                         .number("nodes", entry.revision().topology().nodes().size())));
-    }
-
-    @Override
-    public void close() {
-        watches.values().forEach(watch -> watch.probe.close());
     }
 }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the page must ask the nodes and the store for. It asks only while a page is open, on threads of its own, and never waits:
- * a page gets the last answers. Thread-safe.
+ * What the page must ask the nodes and the store for. It asks only while a page or
+ * {@code /status} is in use, on threads of its own. Thread-safe.
  */
 final class FleetProbe implements AutoCloseable {
 
@@ -48,10 +48,9 @@ final class FleetProbe implements AutoCloseable {
      * @param listed whether it has listed its clients
      * @param routers those that are connected to it
      * @param move the report of a mover that is at work
-     * @param clusterDown whether it belongs to a Redis Cluster that serves no slot
      */
-    record Seen(boolean listed, List<Routers.Seen> routers, Optional<MoveReport> move, boolean clusterDown) {
-        static final Seen NOTHING = new Seen(false, List.of(), Optional.empty(), false);
+    record Seen(boolean listed, List<Routers.Seen> routers, Optional<MoveReport> move) {
+        static final Seen NOTHING = new Seen(false, List.of(), Optional.empty());
     }
 
     private final ServedCluster cluster;
@@ -60,6 +59,7 @@ final class FleetProbe implements AutoCloseable {
     private volatile Seen seen = Seen.NOTHING;
     private volatile List<HistoryEntry> history = List.of();
     private @Nullable Probes probes;
+    private CompletableFuture<?> sizing = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> listing = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> reading = CompletableFuture.completedFuture(null);
     private long historyOf = -1;
@@ -86,7 +86,8 @@ final class FleetProbe implements AutoCloseable {
             sizedAt = now;
             open.keepOnly(up);
             sizes.keySet().retainAll(up.stream().map(Node::id).collect(Collectors.toSet()));
-            up.forEach(node -> askSize(open, table, node));
+            sizing = CompletableFuture.allOf(
+                    up.stream().map(node -> askSize(open, table, node)).toArray(CompletableFuture<?>[]::new));
         }
         if (listing.isDone() && (first || now - listedAt > CLIENTS_NANOS)) {
             listedAt = now;
@@ -103,21 +104,26 @@ final class FleetProbe implements AutoCloseable {
         }
     }
 
+    /** Completes when the nodes have answered the last {@link #refresh}, or have failed to. */
+    synchronized CompletableFuture<?> refreshed() {
+        return CompletableFuture.allOf(sizing, listing);
+    }
+
     private static void inThread(Runnable task) {
         Thread thread = new Thread(task, "clockwise-history");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void askSize(Probes open, RoutingTable table, Node node) {
+    private CompletableFuture<?> askSize(Probes open, RoutingTable table, Node node) {
         if (!asked.add(node.id())) {
-            return;
+            return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Long> reserved = table.isCluster()
                 ? CompletableFuture.completedFuture(0L)
                 : open.ask(node, RESERVED)
                         .thenApply(reply -> reply instanceof Value.Number found ? found.number() : 0L);
-        CompletableFuture<?> unused = open.ask(node, "INFO", "keyspace")
+        return open.ask(node, "INFO", "keyspace")
                 .thenCombine(reserved, (info, own) -> Math.max(0, number(KEYS, info) - own))
                 .thenCombine(
                         open.ask(node, "INFO", "memory"),
@@ -134,16 +140,11 @@ final class FleetProbe implements AutoCloseable {
     }
 
     private CompletableFuture<?> askClients(Probes open, RoutingTable table, Node node) {
-        CompletableFuture<String> state =
-                table.isCluster() ? text(open.ask(node, "CLUSTER", "INFO")) : CompletableFuture.completedFuture("");
         return text(open.ask(node, "CLIENT", "LIST"))
-                .thenAcceptBoth(
-                        state,
-                        (clients, info) -> seen = new Seen(
-                                !clients.isEmpty(),
-                                List.copyOf(new TreeMap<>(Routers.in(clients, node, table.revision())).values()),
-                                MoveReport.in(clients),
-                                info.contains("cluster_state:fail")));
+                .thenAccept(clients -> seen = new Seen(
+                        !clients.isEmpty(),
+                        List.copyOf(new TreeMap<>(Routers.in(clients, node, table.revision())).values()),
+                        MoveReport.in(clients)));
     }
 
     /** Empty after a failure. */

@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.server.admin.FleetFacts.Row;
@@ -44,17 +45,10 @@ record Headline(
 
     /** All that holds, the most urgent first. There is at least one. */
     static List<Headline> of(FleetFacts fleet) {
-        List<Headline> all = Stream.of(
-                        stuck(fleet),
-                        Outage.of(fleet),
-                        store(fleet),
-                        outOfSync(fleet),
-                        move(fleet),
-                        suspect(fleet),
-                        errors(fleet),
-                        returning(fleet),
-                        hot(fleet))
-                .flatMap(Optional::stream)
+        List<Headline> all = Stream.concat(
+                        HealthHeadlines.of(fleet).stream(),
+                        Stream.of(move(fleet), suspect(fleet), errors(fleet), hot(fleet))
+                                .flatMap(Optional::stream))
                 .sorted(Comparator.comparing(Headline::level))
                 .toList();
         return all.isEmpty() ? List.of(well(fleet)) : all;
@@ -68,108 +62,31 @@ record Headline(
         return "clockwise " + verb + " -t " + Wording.shell(name);
     }
 
-    static List<Row> rows(FleetFacts fleet, Predicate<Row> which) {
+    /** Returns matching nodes for which the health model has no headline. */
+    private static List<Row> rows(FleetFacts fleet, Predicate<Row> which) {
         return fleet.rows().stream()
                 .filter(row -> row.node().isActive())
                 .filter(which)
+                .filter(row -> fleet.faultOf(row).isEmpty())
                 .toList();
     }
 
-    private static String id(Row row) {
-        return Wording.cut(Wording.plain(row.node().id()), LONGEST_ID);
+    private static String id(Node node) {
+        return Wording.cut(Wording.plain(node.id()), LONGEST_ID);
     }
 
-    static String who(List<Row> rows, String one, String several) {
-        return rows.size() == 1 ? id(rows.get(0)) + " " + one : Wording.count(rows.size()) + " nodes " + several;
+    static String who(List<Row> rows, String singular, String plural) {
+        return who(rows.get(0).node(), rows.size(), singular, plural);
     }
 
-    static String cause(Row row) {
+    /** Returns a sentence about one node by its id, or about several by their count. */
+    static String who(Node first, int count, String singular, String plural) {
+        return count == 1 ? id(first) + " " + singular : Wording.count(count) + " nodes " + plural;
+    }
+
+    private static String cause(Row row) {
         String why = Wording.cut(row.facts().status().why(), 110);
         return "Cause: " + why + ". ";
-    }
-
-    private static Optional<Headline> stuck(FleetFacts fleet) {
-        if (fleet.table().active().isEmpty()) {
-            return Optional.of(new Headline(
-                    Level.FAILING, "empty", "No node owns any key.", "Give a node a weight above 0.", null, ""));
-        }
-        if (fleet.table().membership() != null && fleet.table().membership().isBehind()) {
-            return Optional.of(new Headline(
-                    Level.FAILING,
-                    "store",
-                    "This router has an old topology.",
-                    "The nodes have seen a newer one. It serves no key until it can read the store.",
-                    null,
-                    ""));
-        }
-        return !fleet.table().isOverdue()
-                ? Optional.empty()
-                : Optional.of(new Headline(
-                        Level.FAILING,
-                        "stuck",
-                        "A move is stuck in its hold.",
-                        "Commands on the moving keys fail. Restore this router's access to the store, or cancel the move.",
-                        null,
-                        command(fleet.cluster(), "move") + " --cancel"));
-    }
-
-    private static Optional<Headline> store(FleetFacts fleet) {
-        String away = fleet.cluster().fleet().storeAway();
-        String why = away != null ? away : fleet.cluster().fleet().refusal();
-        if (why == null) {
-            return Optional.empty();
-        }
-        String title = away == null
-                ? "The new topology was refused."
-                : fleet.table().isCluster() ? "The cluster cannot be read." : "The store is unreachable.";
-        return Optional.of(new Headline(
-                Level.WARNING,
-                "store",
-                title,
-                "Version " + fleet.table().version() + " is still served, but no change can follow. "
-                        + Wording.cut(why, 160),
-                null,
-                command(fleet.cluster(), fleet.table().isCluster() ? "check" : "topology show")));
-    }
-
-    private static Optional<Headline> outOfSync(FleetFacts fleet) {
-        List<Row> behind = rows(fleet, row -> row.isOutOfSync() && !row.isDown());
-        List<Row> refilled = behind.stream().filter(Row::isRefilled).toList();
-        String problem = fleet.cluster().router().replication().problem();
-        if (behind.isEmpty()) {
-            return Optional.empty();
-        }
-        if (fleet.lacksQuorum() && fleet.unavailable() == 0) {
-            return Optional.of(new Headline(
-                    Level.FAILING,
-                    "out-of-sync",
-                    who(behind, "is out of sync.", "are out of sync.") + " Writes may fail.",
-                    "A write needs minInSync copies in sync. "
-                            + (problem == null
-                                    ? "Wait for the refill, or lower that setting."
-                                    : "No refill can begin: " + problem + "."),
-                    null,
-                    command(fleet.cluster(), "topology routers")));
-        }
-        return Optional.of(
-                refilled.isEmpty()
-                        ? new Headline(
-                                Level.WARNING,
-                                "out-of-sync",
-                                who(behind, "is out of sync.", "are out of sync."),
-                                "Its keys have one copy less. "
-                                        + (problem == null
-                                                ? "It is refilled when every router reaches it."
-                                                : "It cannot return: " + problem + "."),
-                                null,
-                                command(fleet.cluster(), "topology routers"))
-                        : new Headline(
-                                Level.WORKING,
-                                "refill",
-                                who(refilled, "is being refilled.", "are being refilled."),
-                                "The other nodes serve its keys meanwhile. Restart no other node until it is in sync.",
-                                null,
-                                ""));
     }
 
     private static Optional<Headline> move(FleetFacts fleet) {
@@ -200,15 +117,22 @@ record Headline(
     }
 
     private static Optional<Headline> suspect(FleetFacts fleet) {
-        List<Row> suspects = rows(fleet, row -> row.facts().status().state() == NodeState.SUSPECT);
+        List<Row> suspects = rows(fleet, row -> row.facts().status().state() != NodeState.UP);
         return suspects.stream()
                 .findFirst()
                 .map(first -> new Headline(
                         Level.WARNING,
                         "suspect",
                         who(suspects, "has failed a check.", "have failed a check."),
-                        cause(first) + "It counts as down after "
-                                + fleet.cluster().fleet().options().checks().bad() + " in a row.",
+                        cause(first)
+                                + (first.isDown()
+                                        ? "It accepts connections again."
+                                        : "It counts as down after "
+                                                + fleet.cluster()
+                                                        .fleet()
+                                                        .options()
+                                                        .checks()
+                                                        .bad() + " in a row."),
                         first.figures().since(),
                         ""));
     }
@@ -224,21 +148,8 @@ record Headline(
                         Wording.percent(Math.min(
                                         1,
                                         first.figures().errorRate()
-                                                / first.figures().rate())) + " of the commands at " + id(first)
+                                                / first.figures().rate())) + " of the commands at " + id(first.node())
                                 + " get an error. Check its memory, and INFO errorstats there.",
-                        null,
-                        ""));
-    }
-
-    private static Optional<Headline> returning(FleetFacts fleet) {
-        List<Row> back = rows(fleet, Row::isReturning);
-        return back.stream()
-                .findFirst()
-                .map(first -> new Headline(
-                        Level.WORKING,
-                        "returning",
-                        who(back, "is coming back.", "are coming back."),
-                        "It answers again. Other nodes stand in until its old values are deleted.",
                         null,
                         ""));
     }

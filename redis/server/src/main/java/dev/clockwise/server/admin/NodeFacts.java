@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * How a node stands for all event loops together.
  *
  * @param status how it serves, as the whole router sees it
- * @param isUp whether a command for one of its keys can be sent now, from one of the loops at least
+ * @param isUp whether a command for one of its keys can be sent now
  * @param connections those that clients share
  * @param replica how current its data is; null unless it is an active node of a replicated topology
  */
@@ -48,7 +48,8 @@ record NodeFacts(
                 .map(status -> new NodeFacts(
                         status,
                         byNode.getOrDefault(status.node().id(), List.of()).stream()
-                                .anyMatch(ConnectionStatus::isReady),
+                                        .anyMatch(ConnectionStatus::isReady)
+                                && acceptsConnections(cluster, status),
                         byNode.getOrDefault(status.node().id(), List.of()),
                         ReplicaFacts.of(status.node(), table, cluster.router().replication())))
                 .toList();
@@ -59,19 +60,21 @@ record NodeFacts(
         return cluster.fleet().statuses().stream()
                 .map(status -> new NodeFacts(
                         status,
-                        status.state() != NodeState.DOWN && status.state() != NodeState.RETURNING,
+                        status.state() != NodeState.DOWN
+                                && status.state() != NodeState.RETURNING
+                                && acceptsConnections(cluster, status),
                         List.of(),
                         ReplicaFacts.of(status.node(), table, cluster.router().replication())))
                 .toList();
     }
 
-    Node node() {
-        return status.node();
+    /** An open connection proves nothing, because a flush does not close it. */
+    private static boolean acceptsConnections(ServedCluster cluster, NodeStatus status) {
+        return cluster.fleet().controlLoop().connectFailure(status.node()) == null;
     }
 
-    /** Whether it should hold copies, and is not in sync or cannot be reached. */
-    boolean isLostCopy() {
-        return replica != null && !(replica.member().isInSync() && isUp());
+    Node node() {
+        return status.node();
     }
 
     /**

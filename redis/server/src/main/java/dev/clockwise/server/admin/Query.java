@@ -61,6 +61,14 @@ final class Query {
         return index < text.length() ? Character.digit(text.charAt(index), 16) : -1;
     }
 
+    /** Returns this query without its other parts. */
+    Query only(String name) {
+        Query query = new Query();
+        query.values.putAll(values);
+        query.values.keySet().retainAll(List.of(name));
+        return query;
+    }
+
     /** The bytes of a part; null where it is not there. */
     byte @Nullable [] bytesOf(String name) {
         return values.get(name);

@@ -3,13 +3,13 @@ package dev.clockwise.server.admin;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.health.Health;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether clients should be sent here: each cluster that is asked for accepts them, is not stuck in a hold, and can reach a node that owns keys. One
- * node is enough, for the keys of nodes that are down have no better router, and those of the others would lose theirs.
- * Under replication, the router must also have the newest version that the nodes have seen.
+ * Reports whether clients should be sent to this router, and the health of each cluster. A router that can read any key stays
+ * ready, because the other routers usually see the same outage. It is unready if it drains or has missed a topology.
  */
 final class ReadyPage implements Page {
 
@@ -24,37 +24,42 @@ final class ReadyPage implements Page {
      *
      * @param states its nodes that own keys
      */
-    private record Standing(ServedCluster cluster, RoutingTable table, List<NodeFacts> states) {
+    private record Standing(ServedCluster cluster, RoutingTable table, Health health, List<NodeFacts> states) {
 
         List<NodeFacts> missing() {
             return states.stream().filter(state -> !state.isUp()).toList();
         }
 
-        /** Why it is not ready; empty where it is. */
+        /** Returns whether other routers can serve this cluster although this one cannot. */
+        boolean hasLocalFault() {
+            return cluster.draining().getAsBoolean() || isBehind();
+        }
+
+        private boolean isBehind() {
+            Membership membership = table.membership();
+            return membership != null && membership.isBehind();
+        }
+
+        /** Returns why this router serves no key of the cluster; empty if it serves some. */
         String reason() {
             if (cluster.draining().getAsBoolean()) {
                 return "it is draining: clients that are there get their replies, and no others are accepted";
             }
-            if (table.isOverdue() && table.isSwitching()) {
-                return "a move holds keys past its deadline, and this router cannot end it: check its access to the store, or run clockwise move --cancel";
-            }
             if (states.isEmpty()) {
                 return "no node has a weight above 0, so no key has an owner";
             }
-            NodeFacts first = states.get(0);
-            return missing().size() < states.size()
-                    ? replicationReason()
-                    : "none of " + states.size() + " active nodes can be reached: "
-                            + first.node().quotedId() + " is " + first.word()
-                            + (first.cause().isEmpty() ? "" : " (" + first.cause() + ")");
-        }
-
-        private String replicationReason() {
-            Membership membership = table.membership();
-            if (membership != null && membership.isBehind()) {
+            if (missing().size() == states.size()) {
+                NodeFacts first = states.get(0);
+                return "none of " + states.size() + " active nodes can be reached: "
+                        + first.node().quotedId() + " is " + first.word()
+                        + (first.cause().isEmpty() ? "" : " (" + first.cause() + ")");
+            }
+            if (isBehind()) {
                 return "the nodes have seen a newer topology, and this router cannot read it: check its access to the store";
             }
-            return "";
+            return health.readable() > 0
+                    ? ""
+                    : "no key can be read: " + health.problems().get(0).detail();
         }
     }
 
@@ -69,16 +74,22 @@ final class ReadyPage implements Page {
                 reasons.add((served.hasSeveral() ? "cluster " + each.cluster().name() + ": " : "") + why);
             }
         }
-        String reason = String.join("; ", reasons);
+        boolean ready = reasons.size() < standings.size() && standings.stream().noneMatch(Standing::hasLocalFault);
         long nodes = standings.stream().mapToLong(each -> each.states().size()).sum();
         long missing =
                 standings.stream().mapToLong(each -> each.missing().size()).sum();
         return Answer.json(
-                reason.isEmpty() ? 200 : 503,
-                document -> document.text("status", reason.isEmpty() ? "ready" : "not ready")
-                        .text("reason", reason.isEmpty() ? null : reason)
+                ready ? 200 : 503,
+                document -> document.text("status", ready ? "ready" : "not ready")
+                        .text("reason", ready ? null : String.join("; ", reasons))
                         .number("nodes", nodes)
                         .number("up", nodes - missing)
+                        .array(
+                                "health",
+                                standings,
+                                each -> document.object(() -> each.health()
+                                        .write(document.text(
+                                                "cluster", each.cluster().name()))))
                         .array(
                                 "missing",
                                 missing(standings),
@@ -98,6 +109,7 @@ final class ReadyPage implements Page {
             standings.add(new Standing(
                     clusters.get(i),
                     table,
+                    clusters.get(i).monitor().health(),
                     NodeFacts.of(clusters.get(i), table, answers.get(i)).stream()
                             .filter(state -> state.node().isActive())
                             .toList()));

@@ -4,7 +4,9 @@ import dev.clockwise.Balance;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.NodeMeter.Outcome;
+import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.server.front.Refusal;
+import dev.clockwise.server.health.Problem;
 import dev.clockwise.wire.command.CommandKind;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -28,6 +30,7 @@ final class Scrape {
 
     MetricSnapshots snapshots() {
         program();
+        health();
         clients();
         topology();
         moves();
@@ -52,6 +55,44 @@ final class Scrape {
                 out -> LoopAnswer.byNumber(
                                 clusters.stream().map(ClusterScrape::answers).toList())
                         .forEach((loop, answered) -> out.put(flag(answered), "loop", Integer.toString(loop)))));
+    }
+
+    private void health() {
+        gauge(
+                "clockwise_readable_ratio",
+                "The share of the key space that this router can read.",
+                (of, out) -> out.put(of.health().readable()));
+        gauge(
+                "clockwise_writable_ratio",
+                "The share of the key space that this router can write.",
+                (of, out) -> out.put(of.health().writable()));
+        gauge(
+                "clockwise_unavailable_ratio",
+                "The share of the key space whose reads or writes fail, by cause.",
+                (of, out) -> {
+                    for (HealthCause cause : HealthCause.values()) {
+                        out.put(
+                                of.health().share(cause, Problem::unreadable),
+                                "access",
+                                "read",
+                                "cause",
+                                cause.label());
+                        out.put(
+                                of.health().share(cause, Problem::unwritable),
+                                "access",
+                                "write",
+                                "cause",
+                                cause.label());
+                    }
+                });
+        gauge(
+                "clockwise_health_problems",
+                "The number of problems by cause, including those that affect no key.",
+                (of, out) -> {
+                    for (HealthCause cause : HealthCause.values()) {
+                        out.put(of.health().problems(cause).size(), "cause", cause.label());
+                    }
+                });
     }
 
     private void clients() {
@@ -194,7 +235,7 @@ final class Scrape {
         gauge(
                 "clockwise_replication_unavailable_ratio",
                 "The part of all keys that has no reachable in-sync copy, from 0 to 1; 0 without replication.",
-                (of, out) -> out.put(of.cluster().unavailable().share(of.table(), of.states())));
+                (of, out) -> out.put(of.health().withoutCopy()));
         gauge(
                 "clockwise_replication_blocked",
                 "1 while a failover or the return of a node cannot go on, else 0.",

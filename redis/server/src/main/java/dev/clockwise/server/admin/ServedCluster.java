@@ -6,6 +6,7 @@ import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.front.Refusals;
+import dev.clockwise.server.health.HealthMonitor;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.server.hot.HotKeys;
 import dev.clockwise.topology.TopologySource;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  * @param source where its topology comes from
  * @param router its nodes
  * @param shares the shares of its nodes
- * @param unavailable the keys without a reachable in-sync copy
+ * @param monitor reports its health
  * @param hotKeys its busiest keys
  * @param hotKeyOptions what it does about them
  * @param refusals how many clients were refused or closed
@@ -34,7 +35,7 @@ record ServedCluster(
         TopologySource source,
         RedisRouter router,
         Shares shares,
-        UnavailableKeys unavailable,
+        HealthMonitor monitor,
         HotKeys hotKeys,
         HotKeyOptions hotKeyOptions,
         Refusals refusals,
@@ -44,13 +45,14 @@ record ServedCluster(
 
     /** What a listener serves. */
     static ServedCluster by(RedisListener listener) {
+        Shares shares = new Shares();
         return new ServedCluster(
                 listener.cluster(),
                 listener.address().getPort(),
                 listener.source(),
                 listener.router(),
-                new Shares(),
-                new UnavailableKeys(),
+                shares,
+                new HealthMonitor(listener.router(), listener.source(), shares::of),
                 listener.hotKeys(),
                 listener.hotKeyOptions(),
                 listener.refusals(),

@@ -33,7 +33,7 @@ final class TopologyPage implements Page {
         List<NodeFacts> states = NodeFacts.of(cluster, table);
         return Answer.json(
                 200,
-                document -> replication(document.text("cluster", cluster.name()), cluster, table, states)
+                document -> replication(document.text("cluster", cluster.name()), cluster, table)
                         .number("version", revision.version())
                         .number("epoch", topology.epoch())
                         .text("state", revision.state().word())
@@ -57,7 +57,7 @@ final class TopologyPage implements Page {
                         .raw("document", TopologyDocument.write(shown(revision), DocumentFormat.JSON)));
     }
 
-    private static Json replication(Json document, ServedCluster cluster, RoutingTable table, List<NodeFacts> states) {
+    private static Json replication(Json document, ServedCluster cluster, RoutingTable table) {
         Replication section = table.revision().replication().orElse(null);
         if (section == null) {
             return document.nothing("replication");
@@ -71,7 +71,7 @@ final class TopologyPage implements Page {
                         .text("reads", options.reads().name().toLowerCase(Locale.ROOT))
                         .number("largestKey", options.largestKey())
                         .text("lostKeys", options.lostKeys().name().toLowerCase(Locale.ROOT))
-                        .number("unavailableShare", cluster.unavailable().share(table, states))
+                        .number("unavailableShare", cluster.monitor().health().withoutCopy())
                         .text("problem", cluster.router().replication().problem()));
     }
 

@@ -1,5 +1,6 @@
 package dev.clockwise.server.front;
 
+import dev.clockwise.router.node.BackgroundTasks;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class TimeoutSweep {
     private void sweep() {
         long now = System.nanoTime();
         for (ClientGuard guard : guards.toArray(new ClientGuard[0])) {
-            guard.look(now);
+            BackgroundTasks.runGuarded(() -> guard.look(now));
         }
         running = !guards.isEmpty();
         if (running) {

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -71,18 +72,21 @@ public final class HotKeys implements KeySamples {
 
     /** Reviews the keys four times a second, until the router is closed. Its near cache gets those that it can help. */
     public void follow(RedisRouter router) {
-        review(router.fleet().controlLoop(), router.nearCache(), Set.of());
+        reviewPeriodically(router.fleet().controlLoop(), router.nearCache(), new HashSet<>());
     }
 
-    private void review(FleetLoop loop, @Nullable NearCache cache, Set<SampledKey> given) {
-        Set<SampledKey> cacheable = review(given);
-        if (cache != null && !cacheable.equals(given)) {
-            cache.keep(cacheable.stream().map(SampledKey::start).toList());
-        }
+    private void reviewPeriodically(FleetLoop loop, @Nullable NearCache cache, Set<SampledKey> cached) {
         loop.after(REVIEW_NANOS, () -> {
-            if (!loop.isClosed()) {
-                review(loop, cache, cacheable);
+            if (loop.isClosed()) {
+                return;
             }
+            reviewPeriodically(loop, cache, cached);
+            Set<SampledKey> cacheable = review(cached);
+            if (cache != null && !cacheable.equals(cached)) {
+                cache.keep(cacheable.stream().map(SampledKey::start).toList());
+            }
+            cached.retainAll(cacheable);
+            cached.addAll(cacheable);
         });
     }
 

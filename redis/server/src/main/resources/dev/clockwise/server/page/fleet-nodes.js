@@ -20,7 +20,7 @@ function line({ history, commandsPerSecond }, { top, span }) {
 }
 
 function row(node, look, scale) {
-  const down = node.state === 'down' || node.state === 'returning';
+  const down = ['down', 'flushed', 'returning'].includes(node.state);
   const state = node.state === 'up' ? SYNC[node.sync] : node.state;
   const width = times => `width:${(100 * Math.min(1, times / FULL)).toFixed(1)}%`;
   return html`

@@ -124,13 +124,20 @@ class AdminClustersTest {
     }
 
     @Test
-    void itIsReadyWhenEveryClusterIs() throws Exception {
+    void routerStaysReadyWhileOneClusterIsServed() throws Exception {
         JsonNode ready = json("/ready");
         assertThat(ready.get("nodes").asInt()).isEqualTo(2);
         assertThat(ready.get("missing")).isEmpty();
         second.close();
-        await().atMost(PATIENCE).until(() -> get("/ready").statusCode() == 503);
-        JsonNode not = json("/ready");
+        await().atMost(PATIENCE).until(() -> get("/readyz?cluster=cache").statusCode() == 503);
+        assertThat(get("/readyz").statusCode()).isEqualTo(200);
+        assertThat(get("/readyz?cluster=none").body()).doesNotContain("sessions");
+        await().atMost(PATIENCE)
+                .until(() -> json("/ready")
+                        .get("health")
+                        .findValuesAsString("state")
+                        .equals(List.of("healthy", "unavailable")));
+        JsonNode not = json("/ready?cluster=cache");
         assertThat(not.get("reason").asString())
                 .startsWith("cluster cache: none of 1 active nodes can be reached: \"two\" is ")
                 .doesNotContain("sessions");
@@ -139,8 +146,8 @@ class AdminClustersTest {
         assertThat(get("/ready?cluster=cache").statusCode()).isEqualTo(503);
         assertThat(get("/ready?cluster=none").statusCode()).isEqualTo(400);
         first.close();
-        await().atMost(PATIENCE)
-                .until(() -> json("/ready").get("reason").asString(), reason -> reason.contains("sessions"));
+        await().atMost(PATIENCE).until(() -> get("/ready").statusCode() == 503);
+        assertThat(json("/ready").get("reason").asString()).startsWith("cluster sessions");
         assertThat(json("/ready").get("reason").asString()).contains("; cluster cache: none of 1");
     }
 
@@ -163,7 +170,7 @@ class AdminClustersTest {
                         && !line.startsWith("clockwise_loop_answers{"))
                 .toList();
         assertThat(samples)
-                .allMatch(line -> line.matches("\\w+\\{cluster=\"(sessions|cache)\"[,}].*"))
+                .allMatch(line -> line.matches("\\w+\\{(.*,)?cluster=\"(sessions|cache)\"[,}].*"))
                 .contains(
                         "clockwise_topology_epoch{cluster=\"sessions\"} 3.0",
                         "clockwise_topology_epoch{cluster=\"cache\"} 5.0",

@@ -112,7 +112,7 @@ class AdminReplicationTest {
         assertThat(fleet.json("/topology").at("/replication/problem").isNull()).isTrue();
         assertThat(fleet.json("/page/fleet").at("/headlines/0").toString())
                 .contains("Replicas serve.")
-                .doesNotContain("Writes may fail");
+                .doesNotContain("Writes fail");
 
         server("b1").close();
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 3.0");

@@ -271,7 +271,7 @@ class AdminTest {
         assertThat(answer.statusCode()).isEqualTo(404);
         assertThat(answer.body())
                 .contains(
-                        "/, /explain, /health, /hot, /livez, /metrics, /page/count, /page/explain, /page/fleet, /page/frame, /page/keys, /page/load, /page/modulo, /page/owners, /page/replicas, /page/walk, /page/whatif, /ready, /readyz, /topology");
+                        "/, /explain, /health, /hot, /livez, /metrics, /page/count, /page/explain, /page/fleet, /page/frame, /page/keys, /page/load, /page/modulo, /page/owners, /page/replicas, /page/walk, /page/whatif, /ready, /readyz, /status, /topology");
         for (String method : List.of("POST", "PUT", "DELETE", "OPTIONS", "TRACE")) {
             HttpResponse<String> refused = fleet.send(method, "/health");
             assertThat(refused.statusCode()).as(method).isEqualTo(HttpURLConnection.HTTP_BAD_METHOD);

@@ -51,6 +51,21 @@ class HeadlineTest {
                 for (int i = 0; i < 100; i++) {
                     assertThat(client.ask("SET k" + i + " v")).startsWith("-OOM");
                 }
+                assertThat(headline(fleet))
+                        .contains("failing", "a refuses commands. Writes fail for 100.0 % of keys.", "OOM");
+            });
+        }
+    }
+
+    @Test
+    void frequentErrorsOfAHealthyNodeAreAWarning() throws Exception {
+        try (TestServer fleet = TestServer.ofServers(folder, 1);
+                TestClient client = fleet.talk()) {
+            client.ask("SET text v");
+            soon(() -> {
+                for (int i = 0; i < 100; i++) {
+                    assertThat(client.ask("INCR text")).startsWith("-ERR");
+                }
                 assertThat(headline(fleet)).contains("warning", "a answers with errors.");
             });
         }
@@ -86,7 +101,8 @@ class HeadlineTest {
             soon(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas serve."));
             b.signal("KILL");
             soon(() -> assertThat(client.ask("SET k v")).startsWith("-NOREPLICAS"));
-            soon(() -> assertThat(headline(fleet)).contains("failing", "2 nodes are down. Writes may fail."));
+            soon(() -> assertThat(headline(fleet))
+                    .contains("failing", "Too few copies are in sync. Writes fail for 100.0 % of keys."));
         }
     }
 

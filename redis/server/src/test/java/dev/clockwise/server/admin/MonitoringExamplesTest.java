@@ -119,7 +119,7 @@ class MonitoringExamplesTest {
         assertThat(promtool("check", "rules", file.toString())).contains(queries.size() + " rules found");
     }
 
-    private static String promtool(String... arguments) throws Exception {
+    static String promtool(String... arguments) throws Exception {
         Stream<String> program = Stream.of(Peer.named("promtool").require().toString());
         Process process = new ProcessBuilder(
                         Stream.concat(program, Stream.of(arguments)).toList())

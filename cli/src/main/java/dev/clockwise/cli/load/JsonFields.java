@@ -1,0 +1,39 @@
+package dev.clockwise.cli.load;
+
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.document.Value.Scalar;
+import java.util.List;
+
+/** Reads the fields of an admin's answer. A missing or mistyped field throws a {@code DocumentException}. */
+public final class JsonFields {
+
+    private static final String OWNER = "the answer";
+
+    private JsonFields() {}
+
+    public static Mapping object(Mapping fields, String name) {
+        return fields.require(OWNER, name).mapping(name);
+    }
+
+    public static List<Mapping> items(Mapping fields, String name) {
+        return fields.require(OWNER, name).sequence(name).items().stream()
+                .map(item -> item.mapping(name))
+                .toList();
+    }
+
+    public static String text(Mapping fields, String name) {
+        Value value = fields.require(OWNER, name);
+        return value instanceof Scalar scalar ? scalar.text() : value.text(name);
+    }
+
+    public static double number(Mapping fields, String name) {
+        return Double.parseDouble(text(fields, name));
+    }
+
+    public static boolean isNull(Mapping fields, String name) {
+        return fields.require(OWNER, name) instanceof Scalar scalar
+                && !scalar.quoted()
+                && scalar.text().equals("null");
+    }
+}

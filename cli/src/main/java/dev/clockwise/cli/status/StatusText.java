@@ -1,0 +1,132 @@
+package dev.clockwise.cli.status;
+
+import static dev.clockwise.cli.load.JsonFields.isNull;
+import static dev.clockwise.cli.load.JsonFields.items;
+import static dev.clockwise.cli.load.JsonFields.number;
+import static dev.clockwise.cli.load.JsonFields.object;
+import static dev.clockwise.cli.load.JsonFields.text;
+
+import dev.clockwise.cli.terminal.Styled;
+import dev.clockwise.cli.terminal.Table;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.text.Wording;
+import java.util.List;
+import java.util.Locale;
+
+/** Prints the clusters of {@code /status} for people. */
+final class StatusText {
+
+    private static final String NONE = "-";
+    private static final int MAX_PROBLEMS = 20;
+
+    private final Terminal terminal;
+    private boolean hasPrinted;
+
+    StatusText(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    void print(String admin, Mapping cluster) {
+        if (hasPrinted) {
+            terminal.line();
+        }
+        hasPrinted = true;
+        Mapping health = object(cluster, "health");
+        List<Mapping> headlines = items(cluster, "headlines");
+        String title = text(health, "state").toUpperCase(Locale.ROOT) + ": " + text(headlines.get(0), "title");
+        terminal.line(items(health, "problems").isEmpty() ? Styled.bold(title) : Styled.boldWarning(title));
+        terminal.line(text(cluster, "cluster") + " (" + text(cluster, "backend") + ", version "
+                + text(cluster, "version") + ") at " + admin + ": " + percent(health, "readableShare") + " readable, "
+                + percent(health, "writableShare") + " writable (" + text(health, "method") + ")");
+        terminal.line();
+        printNodes(items(cluster, "nodes"));
+        printProblems(items(health, "problems"));
+        terminal.line();
+        List<String> routers = items(cluster, "routers").stream()
+                .map(StatusText::describeRouter)
+                .toList();
+        terminal.line(
+                "routers: " + (routers.isEmpty() ? "unknown, because no node lists them" : String.join(", ", routers)));
+        if (!isNull(cluster, "move")) {
+            terminal.line(
+                    "move: step " + text(object(cluster, "move"), "step") + ", " + progress(object(cluster, "move"))
+                            + (text(cluster, "backend").equals("cluster") ? " slots" : " keys"));
+        }
+        items(cluster, "refills")
+                .forEach(refill ->
+                        terminal.line("refill of " + text(refill, "node") + ": " + progress(refill) + " keys"));
+        headlines.stream()
+                .filter(headline -> !text(headline, "level").equals("well"))
+                .forEach(this::printRemedy);
+    }
+
+    private void printNodes(List<Mapping> nodes) {
+        Table table = new Table("NODE", "STATE", "ZONE", ">SHARE", ">KEYS", ">MEMORY", "ADDRESS");
+        for (Mapping node : nodes) {
+            table.row(
+                    text(node, "id"),
+                    text(node, "state") + (isNull(node, "sync") ? "" : ", " + text(node, "sync")),
+                    textOrNone(node, "zone"),
+                    percent(node, "share"),
+                    isNull(node, "keys") ? NONE : count(node, "keys"),
+                    bytes(node, "usedBytes") + (isNull(node, "maxBytes") ? "" : " of " + bytes(node, "maxBytes")),
+                    textOrNone(node, "address"));
+        }
+        table.print(terminal);
+    }
+
+    private void printProblems(List<Mapping> problems) {
+        if (!problems.isEmpty()) {
+            terminal.line();
+            Table table = new Table("CAUSE", "NODE", ">UNREADABLE", ">UNWRITABLE", "DETAIL");
+            problems.stream()
+                    .limit(MAX_PROBLEMS)
+                    .forEach(problem -> table.row(
+                            text(problem, "cause"),
+                            textOrNone(problem, "node"),
+                            percent(problem, "unreadableShare"),
+                            percent(problem, "unwritableShare"),
+                            text(problem, "detail")));
+            table.note(problems.size() > MAX_PROBLEMS ? "--json lists all " + problems.size() + " problems" : "")
+                    .print(terminal);
+        }
+    }
+
+    private void printRemedy(Mapping headline) {
+        terminal.line();
+        terminal.line(Styled.bold(text(headline, "title")), " " + text(headline, "text"));
+        if (!text(headline, "command").isEmpty()) {
+            terminal.line("next: " + text(headline, "command"));
+        }
+    }
+
+    private static String describeRouter(Mapping router) {
+        return text(router, "name") + " at " + text(router, "host")
+                + (isNull(router, "version") ? "" : " (version " + text(router, "version") + ")");
+    }
+
+    private static String progress(Mapping work) {
+        return count(work, "done") + (number(work, "total") > 0 ? " of about " + count(work, "total") : "");
+    }
+
+    /** Never rounds a partial outage to 0 or 100 %. */
+    private static String percent(Mapping fields, String name) {
+        double share = number(fields, name);
+        return share > 0 && share < 0.001
+                ? "< 0.1 %"
+                : share < 1 && share > 0.999 ? "> 99.9 %" : Wording.percent(share);
+    }
+
+    private static String count(Mapping fields, String name) {
+        return Wording.count((long) number(fields, name));
+    }
+
+    private static String bytes(Mapping fields, String name) {
+        return isNull(fields, name) ? NONE : Wording.bytes((long) number(fields, name));
+    }
+
+    private static String textOrNone(Mapping fields, String name) {
+        return isNull(fields, name) ? NONE : text(fields, name);
+    }
+}

@@ -1,0 +1,157 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** {@code clockwise status}, and how verbs find a local {@code up}, against real processes. */
+@Tag("long")
+@Timeout(120)
+@ExtendWith(OwnTemporaryFolder.class)
+class StatusCommandTest {
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    /** Starts a verb in the test's folder, which is not the working directory of {@link CommandRun}. */
+    private Process start(String line) throws IOException {
+        List<String> command =
+                ClockwiseJvm.command("-Djava.io.tmpdir=" + System.getProperty(OwnTemporaryFolder.PROPERTY));
+        command.addAll(List.of(line.split(" ", -1)));
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        resources.add((AutoCloseable) () -> {
+            process.toHandle().destroy();
+            process.waitFor();
+        });
+        return process;
+    }
+
+    private static String awaitLine(Process process, String part) {
+        return process.inputReader(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.contains(part))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Process up(String topology) throws IOException {
+        Process up = start("up --port=0 --admin-port=0 --threads=1 -t " + topology);
+        awaitLine(up, "clockwise status");
+        return up;
+    }
+
+    private Path writeTopology(RedisServer a, RedisServer b) throws IOException {
+        return Files.writeString(folder.resolve("shop.yaml"), """
+                clockwise: 1
+                nodes:
+                  - { id: a, zone: east, address: "127.0.0.1:%d" }
+                  - { id: b, zone: west, address: "127.0.0.1:%d" }
+                """.formatted(a.port(), b.port()));
+    }
+
+    @Test
+    void statusShowsNodesAMoveAndTheRemedyForACrash() throws Exception {
+        RedisServer a = resources.add(RedisServer.start("--maxmemory", "64mb"));
+        RedisServer b = resources.add(RedisServer.start());
+        resources.add(a.connect()).ask("MSET x 1 y 2 z 3");
+        Path file = writeTopology(a, b);
+        Process up = up("shop.yaml");
+        await().untilAsserted(() -> assertThat(CommandRun.expecting(0, "status").text())
+                .startsWith("HEALTHY: All is well.")
+                .contains("100.0 % readable, 100.0 % writable", "routers: clockwise-" + up.pid())
+                .containsPattern("\na +up +east +[0-9.]+ % +3 +[0-9.]+ .iB of 64"));
+
+        b.close();
+        await().untilAsserted(() -> assertThat(CommandRun.expecting(1, "status").text())
+                .startsWith("DEGRADED: b is down.")
+                .containsPattern("\nb +down +west")
+                .containsPattern("next: clockwise plan .*--address b=redis://HOST:PORT --apply"));
+        JsonNode report = CommandRun.expecting(1, "status --json").json();
+        JsonNode cluster = report.at("/routers/0/status/clusters/0");
+        assertThat(report.get("healthy").asBoolean()).isFalse();
+        assertThat(cluster.at("/health/readableShare").asDouble())
+                .isCloseTo(cluster.at("/nodes/0/share").asDouble(), within(1e-8));
+
+        Process watch = start("status --watch");
+        awaitLine(watch, "DEGRADED");
+        Revision present = TopologyDocument.readRevision(file);
+        Files.writeString(
+                file,
+                TopologyDocument.write(present.thenCopying(present.topology().minus("b")), DocumentFormat.YAML));
+        awaitLine(watch, "move: step copy");
+        up.toHandle().destroy();
+        awaitLine(watch, "could not ask");
+        awaitLine(watch, "could not ask");
+    }
+
+    @Test
+    void verbsUseTheOnlyLocalTopologyAndRefuseToGuess() throws Exception {
+        writeTopology(resources.add(RedisServer.start()), resources.add(RedisServer.start()));
+        Process first = up("shop.yaml");
+        for (String verb : List.of(
+                "owner k",
+                "explain k",
+                "balance",
+                "check",
+                "compare",
+                "plan --weight a=2",
+                "move --weight a=2",
+                "audit",
+                "topology show",
+                "topology routers")) {
+            CommandRun run = CommandRun.of(verb.split(" ", -1));
+            assertThat(run.code()).as("%s: %s", verb, run.err()).isLessThan(2);
+            assertThat(run.err()).containsOnlyOnce("shop.yaml, which clockwise up serves");
+        }
+        assertThat(CommandRun.expecting(0, "hot").text()).contains("no hot key in 1 router");
+        assertThat(CommandRun.expecting(2, "rebalance --seconds 1").err()).contains("the routers sent 0 commands");
+        assertThat(CommandRun.of("recover").err()).contains("shop.yaml", "replicated");
+
+        LocalCluster cluster = resources.add(LocalCluster.start(1, 0, "--requirepass", "s3cret"));
+        Files.writeString(folder.resolve("password"), "s3cret");
+        up(cluster.name() + "?password-file=password");
+        assertThat(CommandRun.expecting(2, "check").err()).contains("several topologies", "shop.yaml", cluster.name());
+        assertThat(CommandRun.expecting(2, "hot").err()).contains("name one with --admin");
+        assertThat(CommandRun.expecting(0, "status").text())
+                .contains("(standalone", "(cluster")
+                .doesNotContain("s3cret");
+
+        first.destroyForcibly();
+        await().untilAsserted(
+                        () -> assertThat(CommandRun.expecting(0, "owner k").text())
+                                .contains(":" + cluster.primaries().get(0).port()));
+        TestClient node =
+                resources.add(new TestClient(cluster.primaries().get(0).port()));
+        node.ask("AUTH s3cret");
+        node.ask(
+                "CLUSTER DELSLOTS " + node.ask("CLUSTER KEYSLOT k").substring(1).strip());
+        assertThat(CommandRun.of("owner", "k").text()).contains("unassigned");
+        assertThat(CommandRun.expecting(1, "check").text()).contains("uncovered-slots");
+    }
+}

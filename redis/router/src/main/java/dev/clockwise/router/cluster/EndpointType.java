@@ -1,0 +1,53 @@
+package dev.clockwise.router.cluster;
+
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.wire.resp.Value;
+import java.util.List;
+
+/**
+ * The address at which clients should reach a node: the cluster's {@code cluster-preferred-endpoint-type}.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public enum EndpointType {
+    /** The node's IP address. */
+    IP,
+    /** The host name that the node announces. */
+    HOSTNAME,
+    /** The host at which the client has reached the cluster, with the node's port. */
+    UNKNOWN;
+
+    /** Infers the type from the reply to {@code CLUSTER SLOTS}, because managed services forbid {@code CONFIG GET}. */
+    public static EndpointType of(Value slotsReply, NodeAddress asked) {
+        for (Value range : elements(slotsReply)) {
+            // A range is [first, last, primary, ...], and a node is [endpoint, port, id, other addresses].
+            List<Value> primary = elements(elements(range).get(2));
+            boolean ipIsNotPreferred = primary.size() > 3
+                    && elements(primary.get(3)).stream()
+                            .anyMatch(name -> name.toString().equals("ip"));
+            if (primary.get(0) instanceof Value.Nothing) {
+                return UNKNOWN;
+            } else if (ipIsNotPreferred) {
+                return HOSTNAME;
+            }
+        }
+        return elements(slotsReply).isEmpty() ? fallback(asked) : IP;
+    }
+
+    /** Returns the type for a cluster that does not report its own. Certificates usually name hosts. */
+    static EndpointType fallback(NodeAddress asked) {
+        return asked.tls() ? HOSTNAME : IP;
+    }
+
+    private static List<Value> elements(Value reply) {
+        return reply instanceof Value.Values array ? array.values() : List.of();
+    }
+
+    String host(String ip, String hostname, NodeAddress asked) {
+        if (this == HOSTNAME && !hostname.isEmpty()) {
+            return hostname;
+        }
+        return this == UNKNOWN || ip.isEmpty() ? asked.host() : ip;
+    }
+}

@@ -1,0 +1,40 @@
+package dev.clockwise.router.route;
+
+import java.util.Locale;
+
+/** Why keys are unavailable, or at risk of becoming so. The labels are offered in metrics and JSON. */
+public enum HealthCause {
+    /** The router cannot connect to a node. */
+    NODE_DOWN,
+    /** A node of a replicated topology has lost its data by a flush or a restart. */
+    NODE_FLUSHED,
+    /** A node answers with an error such as {@code OOM}, whatever the key. */
+    NODE_REFUSES,
+    /** No node has a weight above 0. */
+    NO_OWNER,
+    /** No in-sync copy of a key is reachable. */
+    NO_IN_SYNC_COPY,
+    /** Fewer copies of a key are in sync than a write needs. */
+    WRITE_QUORUM,
+    /** A replica is not in sync, or a replica of a Redis Cluster has failed. */
+    REPLICA_OUT_OF_SYNC,
+    /** A move holds keys past its deadline. */
+    MOVE_STUCK,
+    /** The router cannot read, or has refused, the current topology. */
+    STALE_TOPOLOGY,
+    /** Slots of a Redis Cluster have no owner with an address. */
+    UNCOVERED_SLOTS,
+    /** A node of a Redis Cluster answers {@code CLUSTERDOWN}. */
+    CLUSTER_DOWN,
+    /** A seed belongs to another Redis Cluster. */
+    FOREIGN_SEED,
+    /** A Sentinel cannot be asked. */
+    SENTINEL_UNREACHABLE,
+    /** The Sentinels of a node name different primaries. */
+    SENTINEL_DISAGREEMENT;
+
+    /** Returns the name in metrics and JSON, such as {@code node-down}. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

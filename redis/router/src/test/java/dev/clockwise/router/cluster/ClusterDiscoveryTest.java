@@ -1,0 +1,179 @@
+package dev.clockwise.router.cluster;
+
+import static dev.clockwise.router.cluster.Slots.ask;
+import static dev.clockwise.router.cluster.Slots.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.Warnings;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The router keeps following its own cluster, and no other. The key {@code b} belongs to the first primary. */
+@Tag("long")
+class ClusterDiscoveryTest {
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private LocalCluster cluster(int primaries, int replicasEach) throws Exception {
+        return resources.add(LocalCluster.start(primaries, replicasEach, "--cluster-require-full-coverage", "no"));
+    }
+
+    private TestFleet router(String name) throws IOException {
+        Warnings.take();
+        return resources.add(TestFleet.ofCluster(folder, name, null));
+    }
+
+    /** Restarts a server without its data and its {@code nodes.conf}. */
+    private LocalRedis restartEmpty(LocalRedis server) throws Exception {
+        server.close();
+        return resources.add(LocalRedis.start(server.port(), "--cluster-enabled", "yes"));
+    }
+
+    private static void takeAllSlots(LocalRedis server) throws IOException {
+        for (int first = 0; first < ClusterView.SLOTS; first += 4096) {
+            String slots = IntStream.range(first, first + 4096)
+                    .mapToObj(Integer::toString)
+                    .collect(Collectors.joining(" "));
+            assertThat(ask(server, "CLUSTER ADDSLOTS " + slots)).startsWith("+OK");
+        }
+        until(() -> ask(server, "CLUSTER INFO").contains("cluster_state:ok"));
+    }
+
+    private static void signal(String name, List<LocalRedis> servers) throws Exception {
+        for (LocalRedis server : servers) {
+            assertThat(new ProcessBuilder(
+                                    "sh",
+                                    "-c",
+                                    "kill -" + name + " " + server.process().pid())
+                            .start()
+                            .waitFor())
+                    .isZero();
+        }
+    }
+
+    @Test
+    void failoverIsFollowedWhileAReplicaHasNoAddress() throws Exception {
+        LocalCluster cluster = resources.add(LocalCluster.start(3, 1, "--cluster-node-timeout", "4000"));
+        restartEmpty(cluster.replicas().get(1));
+        for (LocalRedis primary : cluster.primaries()) {
+            until(() -> ask(primary, "CLUSTER NODES").contains("noaddr"));
+        }
+        TestFleet router = router(cluster.name());
+        cluster.primaries().get(0).close();
+        until(() -> router.owner("b").endsWith(":" + cluster.replicas().get(0).port()));
+        TestClient client = resources.add(router.talk());
+        until(() -> client.ask("SET b 1").startsWith("+OK"));
+    }
+
+    @Test
+    void primaryWithoutAnAddressKeepsItsSlotsAndIsDown() throws Exception {
+        LocalCluster cluster = cluster(3, 0);
+        restartEmpty(cluster.primaries().get(0));
+        for (LocalRedis primary : cluster.primaries().subList(1, 3)) {
+            until(() -> ask(primary, "CLUSTER NODES").contains("noaddr"));
+        }
+        TestFleet router = router(cluster.name());
+        TestClient client = resources.add(router.talk());
+        assertThat(router.owner("b")).startsWith("noaddr-");
+        assertThat(client.ask("GET b")).startsWith("-NODEDOWN").contains("no address");
+        assertThat(client.ask("DBSIZE")).startsWith("-NODEDOWN");
+        assertThat(client.ask("SET a 1")).startsWith("+OK");
+    }
+
+    @Test
+    void formerSeedDoesNotLeadToAnotherClusterDuringAnOutage() throws Exception {
+        LocalCluster cluster = cluster(1, 1);
+        LocalRedis leaver = cluster.replicas().get(0);
+        TestFleet router = router(cluster.name() + ",127.0.0.1:" + leaver.port());
+        TestClient client = resources.add(router.talk());
+        client.ask("SET b own");
+        ask(
+                cluster.primaries().get(0),
+                "CLUSTER FORGET " + ask(leaver, "CLUSTER MYID").lines().toList().get(1));
+        ask(leaver, "CLUSTER RESET");
+        takeAllSlots(leaver);
+
+        signal("STOP", cluster.primaries());
+        until(() -> String.valueOf(router.router().fleet().storeAway()).contains("another cluster")
+                || router.owner("b").endsWith(":" + leaver.port()));
+        assertThat(router.owner("b")).doesNotEndWith(":" + leaver.port());
+        Warnings.await("another cluster", ":" + leaver.port());
+
+        signal("CONT", cluster.primaries());
+        until(() ->
+                client.ask("GET b").contains("own") && router.router().fleet().storeAway() == null);
+    }
+
+    @Test
+    void nodeOfAnotherClusterAtAMembersAddressGetsNoWrites() throws Exception {
+        LocalCluster cluster = cluster(3, 0);
+        TestClient client = resources.add(router(cluster.name()).talk());
+        signal("STOP", cluster.primaries().subList(1, 3));
+        LocalRedis foreign = restartEmpty(cluster.primaries().get(0));
+        takeAllSlots(foreign);
+        until(() -> client.ask("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
+        assertThat(ask(foreign, "DBSIZE")).isEqualTo(":0\r\n");
+    }
+
+    @Test
+    void clusterRebuiltInPlaceIsAdoptedWithAWarning() throws Exception {
+        LocalCluster cluster = cluster(1, 0);
+        TestClient client = resources.add(router(cluster.name()).talk());
+        LocalRedis rebuilt = restartEmpty(cluster.primaries().get(0));
+        takeAllSlots(rebuilt);
+        until(() -> client.ask("SET b new").startsWith("+OK"));
+        assertThat(ask(rebuilt, "GET b")).contains("new");
+        Warnings.await("was rebuilt");
+    }
+
+    @Test
+    void newRouterChoosesTheClusterOfMostSeedsAndRefusesATie() throws Exception {
+        String other = cluster(1, 0).name();
+        LocalCluster own = cluster(2, 0);
+        String first = "127.0.0.1:" + own.primaries().get(0).port();
+        assertThat(router(own.name().replace("cluster://", other + ",")).owner("b"))
+                .isEqualTo(first);
+        Warnings.await("another cluster");
+        assertThatThrownBy(() -> ClusterSource.open(other + "," + first)).hasMessageContaining("different clusters");
+    }
+
+    @Test
+    void nodesAreReachedAtThePreferredEndpoint() throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        LocalCluster cluster = cluster(1, 0);
+        LocalRedis node = cluster.primaries().get(0);
+        // Nothing listens at the announced address, as behind NAT.
+        ask(
+                node,
+                "CONFIG SET cluster-announce-ip 127.0.0.2 cluster-announce-hostname localhost cluster-preferred-endpoint-type hostname");
+        TestFleet router = router(cluster.name());
+        TestClient client = resources.add(router.talk());
+        assertThat(router.owner("b")).isEqualTo("localhost:" + node.port());
+        assertThat(client.ask("SET b 1")).startsWith("+OK");
+
+        ask(node, "CONFIG SET cluster-preferred-endpoint-type unknown-endpoint");
+        assertThat(router(cluster.name()).owner("b")).isEqualTo("127.0.0.1:" + node.port());
+
+        ask(node, "CONFIG SET cluster-announce-ip 127.0.0.1 cluster-preferred-endpoint-type ip");
+        until(() -> router.owner("b").equals("127.0.0.1:" + node.port()));
+    }
+}

@@ -1,0 +1,55 @@
+package dev.clockwise.router.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.node.NodeAddress;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which clusters with new node ids count as a rebuild of the router's own. */
+class ClusterIdentityTest {
+
+    private final ClusterView own = view("a1", "b2", "c3");
+    private final ClusterIdentity identity = new ClusterIdentity();
+
+    /** Each owner is a digit of its id and the last digit of its address. The first one was asked. */
+    private static ClusterView view(String... owners) {
+        String reply = IntStream.range(0, owners.length)
+                .mapToObj(i -> owners[i].substring(0, 1).repeat(40) + " 10.0.0." + owners[i].charAt(1) + ":1@2 "
+                        + (i == 0 ? "myself," : "") + "master - 0 0 1 connected " + i)
+                .collect(Collectors.joining("\n"));
+        return ClusterView.parse(reply, new NodeAddress("seed", 1, false, null, null));
+    }
+
+    private boolean isRebuildBehind(String seed, ClusterView candidate) {
+        identity.recordSeed(seed, own, own);
+        identity.recordAdopted(own);
+        identity.recordSeed(seed, candidate, own);
+        return identity.isRebuiltAs(candidate);
+    }
+
+    @Test
+    void clusterAtMostOldAddressesIsARebuild() {
+        assertThat(isRebuildBehind("10.0.0.1:1", view("d1", "e2", "f9"))).isTrue();
+    }
+
+    @Test
+    void clusterThatReusesOneAddressIsForeign() {
+        assertThat(isRebuildBehind("10.0.0.1:1", view("d1", "e8", "f9"))).isFalse();
+    }
+
+    @Test
+    void clusterBehindTheDnsSeedIsARebuildUnlessBothHaveRunTogether() {
+        ClusterView candidate = view("d7", "e8", "f9");
+        assertThat(isRebuildBehind("redis.example:1", candidate)).isTrue();
+        identity.recordAdopted(own);
+        assertThat(identity.isRebuiltAs(candidate)).isFalse();
+    }
+
+    @Test
+    void oneSharedNodeIdDoesNotMakeTheSameCluster() {
+        assertThat(own.isSameClusterAs(view("a1", "e8", "f9"))).isFalse();
+        assertThat(own.isSameClusterAs(view("a7", "b8", "f9"))).isTrue();
+    }
+}

@@ -1,0 +1,100 @@
+package dev.clockwise.router.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.Warnings;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.SentinelServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A Sentinel that monitors another server under the same name must not redirect the router. */
+@Tag("long")
+class SentinelDiscoveryTest {
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<Integer> ports = FreePorts.take(3).stream().sorted().toList();
+
+    private RedisServer server(String name) throws Exception {
+        RedisServer server = resources.add(RedisServer.start());
+        resources.add(server.connect()).ask("SET name " + name);
+        return server;
+    }
+
+    private void startSentinel(int index, RedisServer primary, int epoch) throws Exception {
+        resources.add(new SentinelServer(ports.get(index), primary, epoch));
+    }
+
+    private TestClient startRouter() throws IOException {
+        Warnings.take();
+        Node node = Node.of("a").withAddress(SentinelServer.address(ports));
+        return resources.add(
+                resources.add(TestFleet.ofNodes(folder, List.of(node))).talk());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7})
+    void newRouterFollowsTheMajority(int epochOfMinority) throws Exception {
+        RedisServer primary = server("right");
+        startSentinel(0, server("wrong"), epochOfMinority);
+        startSentinel(1, primary, 0);
+        startSentinel(2, primary, 0);
+        assertThat(startRouter().ask("GET name")).contains("right");
+        Warnings.await("disagree", ":" + ports.get(0));
+    }
+
+    @Test
+    void runningRouterIgnoresTheHigherEpochOfAnotherReplicationGroup() throws Exception {
+        RedisServer primary = server("right");
+        startSentinel(1, primary, 0);
+        startSentinel(2, primary, 0);
+        TestClient client = startRouter();
+        assertThat(client.ask("GET name")).contains("right");
+        startSentinel(0, server("wrong"), 7);
+        Warnings.await("disagree", ":" + ports.get(0));
+        assertThat(client.ask("GET name")).contains("right");
+    }
+
+    @Test
+    void tieIsRefusedUntilAnotherSentinelBreaksIt() throws Exception {
+        RedisServer primary = server("right");
+        startSentinel(0, server("wrong"), 0);
+        startSentinel(1, primary, 0);
+        TestClient client = startRouter();
+        assertThat(client.ask("GET name")).startsWith("-NODEDOWN").contains("disagree");
+        startSentinel(2, primary, 0);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> client.ask("GET name").contains("right"));
+    }
+
+    @Test
+    void routerThatReachedOnlyTheMinoritySwitchesToTheMajority() throws Exception {
+        startSentinel(0, server("wrong"), 0);
+        TestClient client = startRouter();
+        assertThat(client.ask("GET name")).contains("wrong");
+        RedisServer primary = server("right");
+        startSentinel(1, primary, 0);
+        startSentinel(2, primary, 0);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> client.ask("GET name").contains("right"));
+    }
+}

@@ -1,0 +1,40 @@
+package dev.clockwise.router.fleet;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.router.testing.TestFleet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An exception must not end a periodic task, or keep other watchers from a new topology. */
+class PeriodicTasksTest {
+
+    @Test
+    void repeatedTaskRunsAgainAfterItThrows() {
+        AtomicInteger runs = new AtomicInteger();
+        try (EventLoops loops = EventLoops.start("test", 1)) {
+            var unused = BackgroundTasks.repeat(loops.loops().get(0), Duration.ofMillis(1), () -> {
+                throw new IllegalStateException("run " + runs.incrementAndGet());
+            });
+            await().until(() -> runs.get() > 2);
+        }
+    }
+
+    @Test
+    void watcherThatThrowsDoesNotHideATopologyFromTheNextOne(@TempDir Path folder) throws Exception {
+        try (TestFleet fleet = TestFleet.ofServers(folder, 2)) {
+            AtomicInteger nodes = new AtomicInteger();
+            FleetLoop loop = fleet.router().fleet().controlLoop();
+            loop.watch(table -> {
+                throw new IllegalStateException("a defect");
+            });
+            loop.watch(table -> nodes.set(table.active().size()));
+            fleet.serve(fleet.revision().then(fleet.topology().minus("b")));
+            await().until(() -> nodes.get() == 1);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.clockwise.server.health;
+
+import dev.clockwise.router.route.HealthCause;
+import dev.clockwise.topology.json.Json;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The share of the key space that one router can serve, and the causes of the rest. Immutable.
+ *
+ * @param method how the shares were determined
+ * @param problems the worst first; a key that fails is counted in exactly one
+ */
+public record Health(String method, List<Problem> problems) {
+
+    /** Hides the rounding errors of sums, so that a total outage is exactly 0. */
+    private static final double PRECISION = 1e9;
+
+    /** Returns the share of the key space that can be read, from 0 to 1. */
+    public double readable() {
+        return round(1 - problems.stream().mapToDouble(Problem::unreadable).sum());
+    }
+
+    /** Returns the share of the key space that can be written, from 0 to 1. */
+    public double writable() {
+        return round(1 - problems.stream().mapToDouble(Problem::unwritable).sum());
+    }
+
+    /** Returns the problems with this cause. */
+    public List<Problem> problems(HealthCause cause) {
+        return problems.stream().filter(problem -> problem.cause() == cause).toList();
+    }
+
+    /** Returns the sum of a share over the problems with this cause. */
+    public double share(HealthCause cause, ToDoubleFunction<Problem> share) {
+        return round(problems(cause).stream().mapToDouble(share).sum());
+    }
+
+    /** Returns the share of the keys of a replicated topology that have no reachable in-sync copy. */
+    public double withoutCopy() {
+        return share(HealthCause.NO_IN_SYNC_COPY, Problem::unreadable);
+    }
+
+    /** Returns {@code healthy}, {@code degraded}, or {@code unavailable} if no key can be read. */
+    public String state() {
+        return problems.isEmpty() ? "healthy" : readable() > 0 ? "degraded" : "unavailable";
+    }
+
+    /** Writes this as fields of the open object. */
+    public void write(Json json) {
+        json.text("state", state())
+                .number("readableShare", readable())
+                .number("writableShare", writable())
+                .text("method", method)
+                .array(
+                        "problems",
+                        problems,
+                        problem -> json.object(
+                                () -> json.text("cause", problem.cause().label())
+                                        .node("node", problem.node())
+                                        .text("detail", problem.detail())
+                                        .number("unreadableShare", round(problem.unreadable()))
+                                        .number("unwritableShare", round(problem.unwritable()))));
+    }
+
+    private static double round(double share) {
+        return Math.round(share * PRECISION) / PRECISION;
+    }
+}

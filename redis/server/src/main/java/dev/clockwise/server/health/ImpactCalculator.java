@@ -1,0 +1,159 @@
+package dev.clockwise.server.health;
+
+import dev.clockwise.Balance;
+import dev.clockwise.Method;
+import dev.clockwise.Node;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.route.HealthCause;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Route;
+import dev.clockwise.topology.document.KeyShares;
+import dev.clockwise.topology.text.Wording;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Attributes each unavailable part of the key space to one problem. While owners serve their keys, it adds up the shares of
+ * the faulty nodes. Otherwise it routes generated keys through the router's own key policy. Used once.
+ */
+final class ImpactCalculator {
+
+    private final RedisRouter router;
+    private final RoutingTable table;
+    private final Map<String, NodeFault> faults;
+    private final ReplicaSet replicas = new ReplicaSet();
+    private final Map<Subject, Problem> problems = new LinkedHashMap<>();
+
+    private record Subject(HealthCause cause, String nodeId) {}
+
+    /** {@code faults} are by node id. {@code known} problems are reported even if they affect no key. */
+    ImpactCalculator(RedisRouter router, RoutingTable table, Map<String, NodeFault> faults, List<Problem> known) {
+        this.router = router;
+        this.table = table;
+        this.faults = faults;
+        table.active().forEach(node -> add(problemAt(node, false), 0, 0));
+        known.forEach(problem -> add(problem, 0, 0));
+    }
+
+    Health calculate(Supplier<Balance> shares) {
+        Membership membership = table.membership();
+        Method method = Method.EXACT;
+        if (table.active().isEmpty()) {
+            add(new Problem(HealthCause.NO_OWNER, Node.NONE, "no node has a weight above 0"), 1, 1);
+        } else if (table.isCluster()) {
+            addSlots();
+        } else if (table.isRerouting()
+                || table.isOverdue()
+                || (membership != null && !(membership.isCalm() && faults.isEmpty()))) {
+            method = Method.COUNTED;
+            for (int i = 0; i < KeyShares.SAMPLE; i++) {
+                addKey(InternalCommand.bytes("key:" + i), 1.0 / KeyShares.SAMPLE);
+            }
+        } else if (!faults.isEmpty()) {
+            Balance balance = shares.get();
+            method = balance.method();
+            balance.nodes()
+                    .forEach(owner -> addOwner(owner.node(), owner.share().toDouble()));
+        }
+        return new Health(
+                method.toString(),
+                problems.values().stream()
+                        .sorted(Comparator.comparingDouble(Problem::unreadable)
+                                .thenComparingDouble(Problem::unwritable)
+                                .reversed())
+                        .toList());
+    }
+
+    private void addSlots() {
+        int unassigned = ClusterView.SLOTS;
+        for (Node owner : table.active()) {
+            addOwner(owner, (double) owner.points().size() / ClusterView.SLOTS);
+            unassigned -= owner.points().size();
+        }
+        if (unassigned > 0) {
+            double share = (double) unassigned / ClusterView.SLOTS;
+            add(
+                    new Problem(
+                            HealthCause.UNCOVERED_SLOTS,
+                            Node.NONE,
+                            "no node owns " + Wording.plural(unassigned, "slot")),
+                    share,
+                    share);
+        }
+    }
+
+    private void addOwner(Node owner, double share) {
+        add(problemAt(owner, true), share, 0);
+        add(problemAt(owner, false), 0, share);
+    }
+
+    private void addKey(byte[] key, double share) {
+        Node owner = table.placement().owner(key);
+        Problem read = problemOf(router.policy().route(table, owner, key, KeyPolicy.Use.READ), true);
+        if (read != null) {
+            add(read, share, share);
+            return;
+        }
+        Route route = router.policy().route(table, owner, key, KeyPolicy.Use.WRITE);
+        Problem write = problemOf(route, false);
+        Membership membership = table.membership();
+        if (membership != null) {
+            write = write == null ? problemAtReplicas(membership, key, false) : write;
+            if (router.fleet().options().replication().reads() == ReplicationOptions.Reads.QUORUM) {
+                read = problemOf(route, true); // a quorum read takes the route of a write
+                add(read == null ? problemAtReplicas(membership, key, true) : read, share, 0);
+            }
+        }
+        add(write, 0, share);
+    }
+
+    private @Nullable Problem problemAtReplicas(Membership membership, byte[] key, boolean isRead) {
+        replicas.load(membership, key);
+        Problem problem = null;
+        for (int i = 0; i < replicas.size() && problem == null; i++) {
+            problem = replicas.holder(i).takesWrites()
+                    ? problemAt(replicas.holder(i).node(), isRead)
+                    : null;
+        }
+        return problem;
+    }
+
+    private @Nullable Problem problemOf(Route route, boolean isRead) {
+        if (route instanceof Route.To to) {
+            return problemAt(to.node(), isRead);
+        }
+        Route.Refused refused = route instanceof Route.Held held ? held.onTimeout() : (Route.Refused) route;
+        if (refused == null) {
+            return null;
+        }
+        Problem atNode = problemAt(refused.node(), true);
+        return atNode != null ? atNode : new Problem(refused.cause(), refused.node(), refused.error());
+    }
+
+    private @Nullable Problem problemAt(Node node, boolean isRead) {
+        NodeFault fault = node.isNone() ? null : faults.get(node.id());
+        return fault == null || (isRead && !fault.failsReads())
+                ? null
+                : new Problem(fault.cause(), node, fault.detail());
+    }
+
+    private void add(@Nullable Problem problem, double unreadable, double unwritable) {
+        if (problem != null) {
+            problems.merge(
+                    new Subject(problem.cause(), problem.node().id()),
+                    problem.withShares(unreadable, unwritable),
+                    (first, next) ->
+                            first.withShares(first.unreadable() + unreadable, first.unwritable() + unwritable));
+        }
+    }
+}

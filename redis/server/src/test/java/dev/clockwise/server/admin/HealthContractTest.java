@@ -1,0 +1,184 @@
+package dev.clockwise.server.admin;
+
+import static dev.clockwise.server.admin.MonitoredRouter.Failing.NOTHING;
+import static dev.clockwise.server.admin.MonitoredRouter.Failing.READS_AND_WRITES;
+import static dev.clockwise.server.admin.MonitoredRouter.Failing.WRITES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.SentinelServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** On every backend and after every fault, the reported shares match the probe keys that fail, and an alert fires. */
+@Tag("long")
+class HealthContractTest {
+
+    private static final String FAST_CHECKS = ", checks: { period: 200ms }";
+
+    enum Backend {
+        STANDALONE,
+        REPLICATED,
+        SENTINEL,
+        CLUSTER
+    }
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<Integer> ports = new ArrayList<>();
+    private final List<AutoCloseable> servers = new ArrayList<>();
+    private final List<SentinelServer> sentinels = new ArrayList<>();
+
+    /** Starts three nodes and a router. With Sentinel, the first node is the monitored one. */
+    private MonitoredRouter start(Backend backend, String fields) throws Exception {
+        String topology = backend == Backend.CLUSTER ? startCluster() : startServers(backend);
+        MonitoredRouter router = resources.add(new MonitoredRouter(folder, topology, FAST_CHECKS + fields));
+        router.awaitHealthy();
+        return router;
+    }
+
+    private String startCluster() throws Exception {
+        LocalCluster cluster = resources.add(LocalCluster.start(3, 0, "--cluster-require-full-coverage", "no"));
+        servers.addAll(cluster.primaries());
+        cluster.primaries().forEach(server -> ports.add(server.port()));
+        return cluster.name();
+    }
+
+    private String startServers(Backend backend) throws Exception {
+        List<Node> nodes = new ArrayList<>();
+        for (String id : List.of("a", "b", "c")) {
+            RedisServer server = resources.add(RedisServer.start());
+            servers.add(server);
+            ports.add(server.port());
+            String address = backend == Backend.SENTINEL && nodes.isEmpty()
+                    ? startSentinels(server)
+                    : "127.0.0.1:" + server.port();
+            nodes.add(Node.of(id).withAddress(address).withZone("zone-" + id).withWeight(1 + nodes.size()));
+        }
+        Topology topology = Topology.of(RingRule.NATIVE, nodes);
+        Revision revision = backend == Backend.REPLICATED
+                ? EmptyServers.replicated(Revision.of(topology.withReplicas(2)))
+                : Revision.of(topology);
+        return Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML))
+                .toString();
+    }
+
+    private String startSentinels(RedisServer primary) throws Exception {
+        List<Integer> free = FreePorts.take(3);
+        for (int port : free) {
+            sentinels.add(resources.add(new SentinelServer(port, primary, 0)));
+        }
+        return SentinelServer.address(free);
+    }
+
+    private String send(int node, String command) throws IOException {
+        try (TestClient client = new TestClient(ports.get(node))) {
+            String reply = client.ask(command);
+            assertThat(reply).doesNotStartWith("-");
+            return reply;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void fullAndCrashedNodesAreReported(Backend backend) throws Exception {
+        MonitoredRouter router = start(backend, "");
+        send(0, "CONFIG SET maxmemory 1");
+        router.awaitFault("node-refuses", WRITES, "KeysUnwritable");
+        send(0, "CONFIG SET maxmemory 0");
+        router.awaitHealthy();
+
+        servers.get(0).close();
+        router.awaitFault("node-down", backend == Backend.REPLICATED ? NOTHING : READS_AND_WRITES, "NodeDown");
+        servers.get(1).close();
+        router.awaitFault(
+                backend == Backend.CLUSTER ? "cluster-down" : "node-down", READS_AND_WRITES, "KeysUnreadable");
+    }
+
+    @Test
+    void flushedReplicatedNodesAreNotUp() throws Exception {
+        MonitoredRouter router = start(Backend.REPLICATED, "");
+        // Without its file, the router cannot fail the nodes over.
+        Files.delete(folder.resolve("topology.yaml"));
+        router.awaitFault("stale-topology", NOTHING, "Degraded");
+        send(0, "FLUSHALL");
+        router.awaitFault("node-flushed", WRITES, "KeysUnwritable");
+        send(1, "FLUSHALL");
+        router.awaitFault("no-in-sync-copy", READS_AND_WRITES, "KeysWithoutCopy");
+        assertThat(router.json("/ready").get("up").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void missingWriteQuorumFailsOnlyWrites() throws Exception {
+        MonitoredRouter router = start(Backend.REPLICATED, ", replication: { minInSync: 2 }");
+        servers.get(0).close();
+        router.awaitFault("write-quorum", WRITES, "KeysUnwritable");
+    }
+
+    @Test
+    void reroutedKeysAreAvailableUnlessTheirStandInRefusesWrites() throws Exception {
+        MonitoredRouter router = start(Backend.STANDALONE, ", policy: reroute");
+        servers.get(2).close();
+        router.awaitFault("node-down", NOTHING, "NodeDown");
+        send(0, "CONFIG SET min-replicas-to-write 1");
+        router.awaitFault("node-refuses", WRITES, "KeysUnwritable");
+    }
+
+    @Test
+    void unreachableAndDisagreeingSentinelsAreReported() throws Exception {
+        MonitoredRouter router = start(Backend.SENTINEL, "");
+        resources.close(sentinels.get(0));
+        router.awaitFault("sentinel-unreachable", NOTHING, "Degraded");
+        resources.add(new SentinelServer(sentinels.get(0).port(), resources.add(RedisServer.start()), 0));
+        router.awaitFault("sentinel-disagreement", NOTHING, "Degraded");
+    }
+
+    @Test
+    void slotsWithoutAnAddressableOwnerAreReported() throws Exception {
+        MonitoredRouter router = start(Backend.CLUSTER, "");
+        String id = send(0, "CLUSTER MYID").lines().toList().get(1);
+        servers.get(0).close();
+        resources.add(RedisServer.start(ports.get(0), "--cluster-enabled", "yes"));
+        router.awaitFault("uncovered-slots", READS_AND_WRITES, "NodeDown");
+
+        send(1, "CLUSTER FORGET " + id);
+        send(2, "CLUSTER FORGET " + id);
+        await().until(() -> router.json("/ready").get("nodes").asInt() == 2);
+        router.awaitFault("uncovered-slots", READS_AND_WRITES, "KeysUnreadable");
+    }
+
+    @Test
+    void clusterThatAllowsReadsWhenDownIsPartlyReadable() throws Exception {
+        MonitoredRouter router = start(Backend.CLUSTER, "");
+        send(2, "CONFIG SET cluster-allow-reads-when-down yes");
+        servers.get(0).close();
+        servers.get(1).close();
+        router.awaitFault("cluster-down", READS_AND_WRITES, "KeysUnwritable");
+        assertThat(router.get("/readyz").statusCode()).isEqualTo(200);
+    }
+}
