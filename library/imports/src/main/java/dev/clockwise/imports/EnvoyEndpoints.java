@@ -48,9 +48,9 @@ final class EnvoyEndpoints {
 
     /** Adds those of the cluster to its pool, or says there why it has none. */
     void addAll(Mapping cluster) {
-        EnvoyImporter.leaveOut(pool, Fields.mapping(cluster, "load_assignment"), ASSIGNMENT);
-        Value groups = cluster(cluster);
-        if (groups == null) {
+        Mapping assignment = Fields.mapping(cluster, "load_assignment");
+        EnvoyImporter.leaveOut(pool, assignment, ASSIGNMENT);
+        if (assignment == null || assignment.find("endpoints") == null) {
             pool.refuse(
                     cluster.place(),
                     type.equals("EDS")
@@ -60,15 +60,14 @@ final class EnvoyEndpoints {
                                     : "it has no load_assignment with endpoints");
             return;
         }
-        for (Value locality : groups.sequence("endpoints").items()) {
+        for (Value locality : Fields.items(assignment, "endpoints")) {
             localities++;
             addLocality(locality.mapping("a locality of endpoints"));
         }
         if (!pool.hasNodes()) {
             pool.refuse(cluster.place(), "it has no endpoints");
         }
-        Word factor = Fields.word(
-                Fields.mapping(Fields.mapping(cluster, "load_assignment"), "policy"), "overprovisioning_factor");
+        Word factor = Fields.word(Fields.mapping(assignment, "policy"), "overprovisioning_factor");
         long percent = factor == null
                 ? OVERPROVISIONING_PERCENT
                 : factor.integer("overprovisioning_factor", 1, 4_294_967_295L);
@@ -80,14 +79,8 @@ final class EnvoyEndpoints {
         }
     }
 
-    private static @Nullable Value cluster(Mapping cluster) {
-        Mapping assignment = Fields.mapping(cluster, "load_assignment");
-        return assignment == null ? null : Fields.find(assignment, "endpoints");
-    }
-
     private void addLocality(Mapping locality) {
         EnvoyImporter.leaveOut(pool, locality, LOCALITY);
-        Value endpoints = Fields.find(locality, "lb_endpoints");
         Word priority = Fields.word(locality, "priority");
         if (priority != null && priority.integer("priority", 0, 128) > 0) {
             pool.note(
@@ -96,7 +89,7 @@ final class EnvoyEndpoints {
                             + " were left out: they get keys only while those before fail");
             return;
         }
-        if (endpoints == null) {
+        if (Fields.find(locality, "lb_endpoints") == null) {
             return;
         }
         Word weight = Fields.word(locality, "load_balancing_weight");
@@ -106,7 +99,7 @@ final class EnvoyEndpoints {
                     locality.place(),
                     "endpoints of a locality without load_balancing_weight weigh 0 here, as it gets no keys");
         }
-        for (Value endpoint : endpoints.sequence("lb_endpoints").items()) {
+        for (Value endpoint : Fields.items(locality, "lb_endpoints")) {
             add(endpoint.mapping("an endpoint"), weighs);
         }
     }

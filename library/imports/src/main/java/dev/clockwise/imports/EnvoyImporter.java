@@ -122,7 +122,8 @@ final class EnvoyImporter {
         if (extension != null && extension.is("envoy.clusters.redis")) {
             pool.refuse(
                     extension.place(),
-                    "it is a Redis Cluster, whose slots Envoy asks for: import what redis-cli cluster nodes prints");
+                    "it is a Redis Cluster, which needs no import: use -t cluster://HOST:PORT with one of its endpoints");
+            return pool;
         }
         EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster, redis.serves(pool, cluster));
         if (policy != null) {

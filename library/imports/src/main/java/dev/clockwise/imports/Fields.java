@@ -82,9 +82,12 @@ final class Fields {
         return new Word(number ? byNumber.get(Integer.parseInt(text)) : text, found.place());
     }
 
-    /** The items of the list in a field; none where there is none. */
+    /** Returns the items of a repeated field, or none if it is absent. As in Envoy, a mapping is a list of one. */
     static List<Value> items(@Nullable Mapping mapping, String name) {
         Value found = mapping == null ? null : find(mapping, name);
+        if (found instanceof Mapping) {
+            return List.of(found);
+        }
         return found == null ? List.of() : found.sequence(name).items();
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What decides the owners of Envoy outside a cluster's own block, and the spellings that Envoy accepts. */
 class EnvoyImportTest {
@@ -140,5 +142,34 @@ class EnvoyImportTest {
     void aLongIpv6AddressIsAWarning(String address, int warnings) {
         assertThat(Samples.warnings(Samples.pool(CLUSTER.replace("192.0.2.1", "'" + address + "'"))))
                 .hasSize(warnings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "static_resources: { listeners: [ FILTER ], clusters: [ CLUSTER ] }",
+                "resources: [ CLUSTER ]",
+                "configs: [ { static_clusters: [ { cluster: CLUSTER } ] } ]",
+                "configs: [ { dynamic_active_clusters: [ { cluster: CLUSTER } ] } ]"
+            })
+    void aSingleMappingIsReadAsAListOfOne(String outline) {
+        String lists = outline.replace(
+                        "FILTER",
+                        "{ prefix_routes: { routes: [ { cluster: x, request_mirror_policy: [ { cluster: kv } ] } ] } }")
+                .replace("CLUSTER", """
+                        { name: kv, load_balancing_policy: { policies: [
+                            { typed_extension_config: { typed_config: { '@type': maglev.v3.Maglev } } } ] },
+                          load_assignment: { endpoints: [ { lb_endpoints: [
+                            { endpoint: { address: { socket_address: { address: 192.0.2.1, port_value: 7000 } } } } ] } ] } }\
+                        """);
+        assertThat(Samples.pool(lists.replace("[", "").replace("]", "")).topology())
+                .isEqualTo(Samples.pool(lists).topology());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CLUSTER_PROVIDED", "MAGLEV"})
+    void aRedisClusterIsRefusedWithAdviceToUseAClusterAddress(String policy) {
+        String cluster = CLUSTER.replace("MAGLEV", policy) + "  cluster_type: { name: envoy.clusters.redis }\n";
+        assertThatThrownBy(() -> Samples.pool(cluster).topology()).hasMessageContaining("-t cluster://HOST:PORT");
     }
 }
