@@ -42,7 +42,7 @@ public final class Answer {
                 .array();
     }
 
-    /** Whether its key has not expired at this time. */
+    /** Returns whether neither its lease nor its key has expired at this time. */
     boolean livesAt(long now) {
         return now - askedAt < lifeNanos;
     }

@@ -134,7 +134,7 @@ public final class NearCache implements TableWatcher {
 
     /** Whether the answer of a fill may still be given to the read that has waited for it. */
     public boolean accepts(Answer filled, long now) {
-        boolean good = now - filled.askedAt < leaseNanos && filled.livesAt(now);
+        boolean good = filled.livesAt(now);
         if (good) {
             meter.hits.increment();
         }

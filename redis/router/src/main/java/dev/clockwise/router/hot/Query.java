@@ -37,10 +37,6 @@ public record Query(String command, Value.@Nullable Text field) {
         };
     }
 
-    boolean isOfHash() {
-        return !command.equals("get");
-    }
-
     int bytes() {
         return field == null ? 0 : field.bytes().length;
     }

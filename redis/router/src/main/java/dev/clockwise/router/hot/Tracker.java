@@ -176,9 +176,8 @@ final class Tracker implements PushListener {
                 return;
             }
             long life = millis.number() < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis.number());
-            // A field of a hash can expire, and the node may report that late.
-            Answer answer =
-                    new Answer(reply, sentAt, fill.query().isOfHash() ? Math.min(life, cache.leaseNanos) : life);
+            // Tracking misses some changes, such as SWAPDB, and reports the expiry of a hash field late.
+            Answer answer = new Answer(reply, sentAt, Math.min(life, cache.leaseNanos));
             if (key.drops == drops && key.tracker == Tracker.this) {
                 cache.store(key, fill.query(), answer);
             }

@@ -247,14 +247,17 @@ class NearCacheTest {
 
     @Test
     void anEntryEndsWithItsKeyThoughTheNodeReportsNothing() throws Exception {
-
-        direct.ask("PEXPIRE k 60000");
         cached(client, "GET k");
-        Answer answer = requireNonNull(
-                requireNonNull(cache.keys().find("k".getBytes(UTF_8))).answers.get(new Query("get", null)));
-        assertThat(answer.livesAt(answer.askedAt + TimeUnit.SECONDS.toNanos(1))).isTrue();
-        assertThat(answer.livesAt(answer.askedAt + TimeUnit.SECONDS.toNanos(60)))
-                .isFalse();
+        HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
+        Duration ttl = LEASE.dividedBy(2);
+        until(() -> {
+            client.ask("SET k brief PX " + ttl.toMillis());
+            client.ask("GET k");
+            Answer answer = key.answers.get(new Query("get", null));
+            return answer != null
+                    && answer.livesAt(answer.askedAt + ttl.toNanos() / 2)
+                    && !answer.livesAt(answer.askedAt + ttl.toNanos());
+        });
     }
 
     @Test
@@ -293,5 +296,16 @@ class NearCacheTest {
             return cache.meter().fills() == fills && cache.meter().hits() == hits + 1;
         });
         assertThat(client.ask("GET k")).isEqualTo(bulk("old"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k", "absent"})
+    void anEntryExpiresAfterASwapdbThatTheNodeDoesNotReport(String key) throws IOException {
+        keep(key);
+        direct.ask("SELECT 1");
+        direct.ask("SET " + key + " swapped");
+        cached(client, "GET " + key);
+        direct.ask("SWAPDB 0 1");
+        until(() -> client.ask("GET " + key).equals(bulk("swapped")));
     }
 }
