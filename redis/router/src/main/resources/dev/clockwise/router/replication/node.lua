@@ -138,6 +138,28 @@ if found[2] ~= version then
   backUpState()
 end
 
+local function nowMillis()
+  local time = call('TIME')
+  return time[1] * 1000 + math.floor(time[2] / 1000)
+end
+-- A DUMP has absolute times for hash fields, so the kind of such a dump carries this server's clock.
+-- Its first byte is the RDB type: 22 in Valkey, and 24 or 25 in Redis.
+local function dumpKind(dump)
+  local rdbType = dump:byte() or 0
+  return rdbType >= 22 and rdbType <= 25 and string.format('dump %d', nowMillis()) or 'dump'
+end
+-- Converts the field expiries of a restored hash to this server's clock. That costs two commands a field, so a small
+-- skew is tolerated. If an ACL forbids a command, its error reply has no elements, and the times stay as they are.
+local MAX_SKEW_MILLIS = 1000
+local function correctFieldExpiry(key, sourceMillis)
+  local skew = nowMillis() - sourceMillis
+  if math.abs(skew) <= MAX_SKEW_MILLIS then return end
+  for _, field in ipairs(redis.pcall('HKEYS', key)) do
+    local expiry = redis.pcall('HPEXPIRETIME', key, 'FIELDS', 1, field)[1] or -1
+    if expiry > 0 then redis.pcall('HPEXPIREAT', key, string.format('%d', expiry + skew), 'FIELDS', 1, field) end
+  end
+end
+
 -- ARGV[5] keys need a hint, and they come first. A string without expiry is returned as it is.
 if taking then
   local hinted = tonumber(ARGV[5])
@@ -156,7 +178,7 @@ if taking then
     local value = text or elements or left ~= -2 and call('DUMP', key) or ''
     bytes = bytes + #value
     if bytes > 1048576 and i > 1 then break end
-    values[i] = text and left == -1 and text or {text and 'string' or elements and 'elements' or 'dump', left, value}
+    values[i] = text and left == -1 and text or {text and 'string' or elements and 'elements' or dumpKind(value), left, value}
   end
   local number = call('HINCRBY', state, 'number', 1)
   if number % 1024 == 0 then backUpState() end
@@ -224,6 +246,7 @@ if step == 'put' then
       else
         local refusal = redis.pcall('RESTORE', key, left == '-1' and '0' or left, value, 'REPLACE').err
         if refusal then return {err = (refusal:find('DUMP payload') or refusal:find('Bad data')) and 'FORMAT ' .. printable(key) or refusal} end
+        if kind ~= 'dump' then correctFieldExpiry(key, tonumber(kind:match('%d+'))) end
       end
       count = count + 1
       keys[count] = key
