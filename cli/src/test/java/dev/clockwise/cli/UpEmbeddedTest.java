@@ -97,10 +97,11 @@ class UpEmbeddedTest {
             Files.createSymbolicLink(
                     folder.resolve("redis-server"), RedisServer.version().path());
         }
-        Process up = up("--port", "0", "--admin-port", "off", "--threads", "1");
+        Process up = up("--port", "0", "--admin-port", "off", "--threads", "1", "--allow-slowlog=" + installed);
         try (TestClient client = connect(up, "serving");
                 TestClient node = connect(up, "  node-1")) {
             assertThat(client.ask("MSET a 1 b 2 c 3 d 4")).isEqualTo("+OK\r\n");
+            assertThat(client.ask("SLOWLOG LEN")).startsWith(installed ? ":" : "-NOPERM");
             assertThat(node.ask("INFO server")).contains("executable:" + (installed ? folder : temporary));
             assertThat(node.ask("CONFIG SET dir /")).startsWith("-");
             assertThat(node.ask("CONFIG GET maxmemory")).startsWith("*2");

@@ -18,11 +18,13 @@ import dev.clockwise.local.Watchdog;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.redis.Users;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.Admin;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.Served;
+import dev.clockwise.server.front.FrontOptions;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.Stores;
@@ -161,6 +163,11 @@ public final class UpCommand implements Callable<Integer> {
                     "Let the admin name the busiest keys, as it does in the demo. Otherwise it gives only their digests.")
     private boolean showKeys;
 
+    @Option(
+            names = "--allow-slowlog",
+            description = "Let every client run SLOWLOG, which shows the arguments of other clients' commands.")
+    private boolean allowSlowlog;
+
     public UpCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -190,6 +197,10 @@ public final class UpCommand implements Callable<Integer> {
                             + " your cluster with -t cluster://HOST:PORT alone; nothing was started");
         }
         if (config != null) {
+            if (allowSlowlog) {
+                throw new Fault(
+                        "--allow-slowlog does not go with -c: give a cluster slowlogUsers; nothing was started");
+            }
             if (nearCache || showKeys) {
                 throw new Fault("--near-cache and --show-keys do not go with -c: give a cluster nearCache: {} or"
                         + " hotKeys: { names: shown }; nothing was started");
@@ -267,12 +278,13 @@ public final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private static RedisListenerOptions options(int port, int threads) {
+    private RedisListenerOptions options(int port, int threads) {
         return new RedisListenerOptions(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                threads,
-                FleetOptions.of(
-                        NodeOptions.of("clockwise-" + ProcessHandle.current().pid())));
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                        threads,
+                        FleetOptions.of(NodeOptions.of(
+                                "clockwise-" + ProcessHandle.current().pid())))
+                .withFront(FrontOptions.OPEN.withSlowlogUsers(allowSlowlog ? List.of(Users.DEFAULT_USER) : List.of()));
     }
 
     private HotKeyOptions hotKeys() {

@@ -84,7 +84,8 @@ public final class LocalRouter implements AutoCloseable {
                 new Compatibility(
                         options.contains(Option.SAME_NODE) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG,
                         options.contains(Option.SPLIT_TRANSACTIONS),
-                        options.contains(Option.EXACT_SUBSCRIBERS)));
+                        options.contains(Option.EXACT_SUBSCRIBERS)),
+                List.of());
         owned = owns ? source : null;
         loops = EventLoops.start("clockwise-local", 1, Descriptors.unlimited(), Memory.PROCESS);
         RedisRouter started = null;

@@ -225,7 +225,7 @@ class LocalRouterTest {
                 .isEqualTo("*0\r\n*0\r\n");
         assertThat(talk.ask("CONFIG SET masterauth sesame")).startsWith("-ERR").contains("is unknown");
         talk.ask("HELLO 3");
-        assertThat(talk.ask("CONFIG GET databases")).isEqualTo("%1\r\n$9\r\ndatabases\r\n$2\r\n16\r\n");
+        assertThat(talk.ask("CONFIG GET databases")).isEqualTo("%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
         assertThat(talk.ask("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
         assertThat(talk.ask("CONFIG GET port")).startsWith("-ERR the nodes differ");
         assertThat(talk.ask("CONFIG GET masterauth")).isEqualTo("%0\r\n");

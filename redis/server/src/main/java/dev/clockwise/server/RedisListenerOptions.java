@@ -41,4 +41,9 @@ public record RedisListenerOptions(
     public RedisListenerOptions withHotKeys(HotKeyOptions options) {
         return new RedisListenerOptions(cluster, address, threads, fleet, standInLife, front, options);
     }
+
+    /** Returns a copy with other options for clients. */
+    public RedisListenerOptions withFront(FrontOptions options) {
+        return new RedisListenerOptions(cluster, address, threads, fleet, standInLife, options, hotKeys);
+    }
 }

@@ -90,7 +90,8 @@ public final class Server implements AutoCloseable {
                 cluster.users(),
                 cluster.allow(),
                 tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()),
-                new Compatibility(cluster.together(), cluster.splitTransactions(), cluster.exactSubscribers()));
+                new Compatibility(cluster.together(), cluster.splitTransactions(), cluster.exactSubscribers()),
+                cluster.slowlogUsers());
         return new RedisListenerOptions(
                 cluster.name(),
                 cluster.listen(),

@@ -193,7 +193,12 @@ class TlsTest {
                                 FleetOptions.of(NodeOptions.of("test")),
                                 FailurePolicy.STAND_IN_LIFE,
                                 new FrontOptions(
-                                        ClientLimits.DEFAULT, List.of(), List.of(), tls, Compatibility.DEFAULT),
+                                        ClientLimits.DEFAULT,
+                                        List.of(),
+                                        List.of(),
+                                        tls,
+                                        Compatibility.DEFAULT,
+                                        List.of()),
                                 HotKeyOptions.DEFAULT))) {
             int port = listener.address().getPort();
             Files.copy(FILES.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);

@@ -205,6 +205,13 @@ final class CommandExecutor {
             case "randomkey" -> listing.randomKey(command, table);
             case "dbsize", "info" -> KeyCounts.send(command, table, plan(command, table));
             case "script|exists" -> scriptExists(command, table);
+            case "slowlog|get" -> SlowLog.get(command, Planner.everyNode(table));
+            case "module|list" -> Modules.list(command, Planner.everyNode(table));
+            case "config|get" -> {
+                if (!NodeSettings.tryAnswerLocally(command)) {
+                    send(command, table, plan(command, table));
+                }
+            }
             case "config|set" -> NodeSettings.set(command, table);
             case "script|kill", "function|kill" -> kill(command, plan(command, table));
             default -> send(command, table, plan(command, table));

@@ -46,6 +46,8 @@ final class LocalCommands {
             case "ping" -> ping(client, request, out);
             case "echo" -> out.blob(request.argument(1));
             case "time" -> time(out);
+            case "role" -> out.array(3).blob("master").integer(0).array(0);
+            case "acl|whoami" -> out.blob(client.user);
             case "client|id" -> out.integer(client.session().id());
             case "client|getname" -> {
                 if (client.name.isEmpty()) {
@@ -79,6 +81,7 @@ final class LocalCommands {
 
         client.version(RespWriter.RESP2);
         client.name = "";
+        client.user = Users.DEFAULT_USER;
         client.session().requests().loggedIn(false);
         client.subscriptions.leaveAll(() -> command.answer("RESET"));
     }

@@ -15,7 +15,6 @@ final class Login {
     static final String REQUIRED = "NOAUTH Authentication required.";
 
     private static final String WRONG = "WRONGPASS invalid username-password pair or user is disabled.";
-    private static final String DEFAULT = "default";
 
     private final Users users;
 
@@ -43,7 +42,7 @@ final class Login {
                     + " Are you sure your configuration is correct?");
         } else {
             boolean named = request.arguments() == 3;
-            String user = named ? text(request, 1) : DEFAULT;
+            String user = named ? text(request, 1) : Users.DEFAULT_USER;
             check(command, user, password(request, named ? 2 : 1), () -> command.answer("OK"));
         }
     }
@@ -97,7 +96,7 @@ final class Login {
     /** Checks a password, elsewhere where that takes long: no request behind it is served meanwhile. */
     private void check(Command command, String user, byte[] password, Runnable right) {
         if (!users.areRequired()) { // as the user "default" of a Redis without passwords
-            if (user.equals(DEFAULT)) {
+            if (user.equals(Users.DEFAULT_USER)) {
                 right.run();
             } else {
                 command.pending.error(WRONG);
@@ -107,20 +106,21 @@ final class Login {
         EventLoop loop = command.session.loop().loop();
         users.check(user, password, command.session.sink().remoteAddress(), verdict -> {
             if (loop.inEventLoop()) {
-                decided(command, verdict, right);
+                decided(command, user, verdict, right);
             } else {
-                loop.execute(() -> decided(command, verdict, right));
+                loop.execute(() -> decided(command, user, verdict, right));
             }
         });
         command.session.awaitReplies();
     }
 
-    private static void decided(Command command, Users.Verdict verdict, Runnable right) {
+    private static void decided(Command command, String user, Users.Verdict verdict, Runnable right) {
         if (command.session.isClosed()) {
             return;
         }
         switch (verdict) {
             case RIGHT -> {
+                command.client.user = user;
                 command.session.requests().loggedIn(true);
                 right.run();
             }

@@ -1,11 +1,9 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.InternalCommand;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Plan;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.RefusedException;
@@ -32,7 +30,25 @@ final class NodeSettings {
 
     private static final int LISTED = 3;
 
+    /** The settings that describe the router, whatever its nodes have. */
+    private static final Map<String, String> ROUTER_SETTINGS = Map.of("databases", "1", "cluster-enabled", "no");
+
     private NodeSettings() {}
+
+    /** Answers a CONFIG GET that names only the router's own settings, and returns whether it did. */
+    static boolean tryAnswerLocally(Command command) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (int i = 2; i < command.request.arguments(); i++) {
+            String name = command.request.argument(i).toString(StandardCharsets.UTF_8);
+            String value = ROUTER_SETTINGS.get(name.toLowerCase(Locale.ROOT));
+            if (value == null) {
+                return false;
+            }
+            settings.put(name, value);
+        }
+        command.pending.complete(reply(settings, command.client));
+        return true;
+    }
 
     /** The reply to CONFIG GET. No reply is an error. */
     static ByteBuf agreed(Plan plan, ByteBuf[] replies, RedisClient client) {
@@ -57,9 +73,13 @@ final class NodeSettings {
                     .error("ERR the nodes differ in " + Wording.list(differences, LISTED)
                             + ": set them alike, or ask each node");
         }
+        return reply(nodes.get(0), client);
+    }
+
+    private static ByteBuf reply(Map<String, String> settings, RedisClient client) {
         return client.writing(out -> {
-            out.map(nodes.get(0).size());
-            nodes.get(0).forEach((name, value) -> out.blob(name).blob(value));
+            out.map(settings.size());
+            settings.forEach((name, value) -> out.blob(name).blob(value));
         });
     }
 
@@ -77,19 +97,16 @@ final class NodeSettings {
         String[] question = Stream.concat(Stream.of("CONFIG", "GET"), wanted.keySet().stream())
                 .toArray(String[]::new);
         List<Node> nodes = Planner.everyNode(table);
-        JoinedReply joined = new JoinedReply(
-                command.pending, replies -> unchanged(command.client, wanted, nodes, replies), nodes.size());
-        for (int i = 0; i < nodes.size(); i++) {
-            command.send(nodes.get(i), joined.call(i, InternalCommand.frame(question), true));
-        }
+        Broadcast.read(
+                command,
+                nodes,
+                () -> InternalCommand.frame(question),
+                replies -> unchanged(command.client, wanted, nodes, replies));
     }
 
     private static ByteBuf unchanged(
             RedisClient client, Map<String, String> wanted, List<Node> nodes, ByteBuf[] replies) {
         for (int i = 0; i < replies.length; i++) {
-            if (RedisProtocol.isError(replies[i])) {
-                return replies[i].retainedDuplicate();
-            }
             Map<String, String> present = settings(replies[i]);
             for (Map.Entry<String, String> setting : wanted.entrySet()) {
                 String name = setting.getKey();
@@ -122,6 +139,7 @@ final class NodeSettings {
                 settings.put(name, words.get(i + 1) instanceof Value.Text text ? text.toString() : "");
             }
         }
+        settings.replaceAll((name, value) -> ROUTER_SETTINGS.getOrDefault(name.toLowerCase(Locale.ROOT), value));
         return settings;
     }
 }

@@ -24,6 +24,8 @@ public final class RedisClient implements ClientSession.Handler {
     /** Null for plain servers. */
     final @Nullable SlotCalls slotCalls;
 
+    /** The user of its last successful login. */
+    String user = Users.DEFAULT_USER;
     /** The name that the client gave itself; empty if none. */
     String name = "";
     /** The generation of the table when its last request was taken. A held one may leave later, but nothing follows it then. */

@@ -125,12 +125,18 @@ public final class RedisCommands {
     }
 
     /** Why this client may not send the command now; empty if it may. */
-    private static String refusal(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
+    private String refusal(RedisClient client, RoutingTable table, CommandSpec spec, Request request) {
         if (!spec.accepts(request.arguments())) {
             return spec.arityError();
         }
         if (!client.session().requests().isLoggedIn() && !Login.isOpen(spec)) {
             return Login.REQUIRED;
+        }
+        if (spec.treatment() == Treatment.EVERY
+                && spec.name().startsWith("slowlog|")
+                && !admission.slowlogUsers().contains(client.user)) {
+            return "NOPERM user " + client.user + " may not use SLOWLOG, which shows other clients' arguments: add the"
+                    + " user to slowlogUsers in the server document, or run clockwise up --allow-slowlog";
         }
         boolean refused =
                 spec.treatment() == Treatment.REFUSED && !(spec.name().equals("wait") && table.membership() != null);

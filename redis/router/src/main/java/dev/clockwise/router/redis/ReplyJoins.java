@@ -101,7 +101,7 @@ final class ReplyJoins {
         return client.writing(out -> out.integer(number));
     }
 
-    private static long number(ByteBuf reply) {
+    static long number(ByteBuf reply) {
         if (ValueParser.parse(reply) instanceof Value.Number number) {
             return number.number();
         }

@@ -5,6 +5,9 @@ import java.util.function.Consumer;
 /** Who may use a router. Thread-safe. */
 public interface Users {
 
+    /** The user of a client that gives only a password, or needs no login. */
+    String DEFAULT_USER = "default";
+
     /** No users: whoever connects may do what the router allows. */
     Users NONE = new Users() {
         @Override

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param exactSubscribers whether each subscriber has its own connections to the nodes
  * @param limits what each client may ask
  * @param users who may log in; none to serve whoever comes
+ * @param slowlogUsers the names of the users that may run SLOWLOG
  * @param allow the networks from which clients may come; none for all
  * @param tls by what files clients are spoken TLS with; null for none
  * @param insecure whether clients from beyond this machine may come without TLS or users
@@ -52,6 +53,7 @@ public record Cluster(
         boolean exactSubscribers,
         ClientLimits limits,
         List<User> users,
+        List<String> slowlogUsers,
         List<Subnet> allow,
         @Nullable Pem tls,
         boolean insecure,

@@ -5,6 +5,7 @@ import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.redis.Users;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;
@@ -42,6 +43,7 @@ final class ClusterReader {
             "subscribers",
             "limits",
             "users",
+            "slowlogUsers",
             "allow",
             "tls",
             "insecure",
@@ -62,6 +64,7 @@ final class ClusterReader {
         requireRedis(cluster);
         FailurePolicy policy = policy(cluster);
         Section nodesTls = nodesTls(cluster);
+        List<User> users = users(cluster);
         Cluster read = new Cluster(
                 name(cluster),
                 cluster.address("listen", LISTEN),
@@ -79,7 +82,8 @@ final class ClusterReader {
                 isChosen(cluster, "transactions", "one-node", "split"),
                 isChosen(cluster, "subscribers", "shared", "exact"),
                 limits(cluster.section("limits", LIMITS_FIELDS)),
-                users(cluster),
+                users,
+                slowlogUsers(cluster, users),
                 cluster.list("allow", ClusterReader::subnet),
                 cluster.pem("tls"),
                 cluster.truth("insecure"),
@@ -230,6 +234,13 @@ final class ClusterReader {
     private static List<User> users(Section cluster) {
         Map<String, Integer> lines = new HashMap<>();
         return cluster.list("users", value -> user(cluster, Section.mapping(value, "a user"), lines));
+    }
+
+    private static List<String> slowlogUsers(Section cluster, List<User> users) {
+        List<String> names = users.isEmpty()
+                ? List.of(Users.DEFAULT_USER)
+                : users.stream().map(User::name).toList();
+        return cluster.list("slowlogUsers", value -> value.word("a user of slowlogUsers", names));
     }
 
     private static User user(Section cluster, Mapping fields, Map<String, Integer> lines) {

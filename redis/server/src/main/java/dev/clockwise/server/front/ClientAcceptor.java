@@ -36,7 +36,8 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
         this.options = options;
         this.limits = options.limits().ofRequests();
         Users users = options.users().isEmpty() ? Users.NONE : new PasswordUsers(options.users(), passwords, refusals);
-        Admission admission = new Admission(users, options.limits().rate(), options.compatibility());
+        Admission admission =
+                new Admission(users, options.limits().rate(), options.compatibility(), options.slowlogUsers());
         List<FleetLoop> loops = router.fleet().loops();
 
         for (FleetLoop loop : loops) {

@@ -12,15 +12,22 @@ import org.jspecify.annotations.Nullable;
  * @param allow the networks from which clients may come; none for all
  * @param tls what TLS is spoken by; null to speak none
  * @param compatibility how far the listener goes to look like one server
+ * @param slowlogUsers the names of the users that may run SLOWLOG
  */
 public record FrontOptions(
         ClientLimits limits,
         List<User> users,
         List<Subnet> allow,
         @Nullable TlsFiles tls,
-        Compatibility compatibility) {
+        Compatibility compatibility,
+        List<String> slowlogUsers) {
 
     /** Whoever comes, without TLS, within {@link ClientLimits#DEFAULT}. */
     public static final FrontOptions OPEN =
-            new FrontOptions(ClientLimits.DEFAULT, List.of(), List.of(), null, Compatibility.DEFAULT);
+            new FrontOptions(ClientLimits.DEFAULT, List.of(), List.of(), null, Compatibility.DEFAULT, List.of());
+
+    /** Returns a copy that lets these users run SLOWLOG. */
+    public FrontOptions withSlowlogUsers(List<String> names) {
+        return new FrontOptions(limits, users, allow, tls, compatibility, names);
+    }
 }

@@ -51,6 +51,7 @@ class CommandsMarkdownTest {
             | `TRYAGAIN` | a [move](router.md#during-a-move) held it too long, or the router learned of the move too late: nothing was done | yes, after a moment |
             | `EXECABORT` | a command of the transaction failed, or its keys were parted: none of it was done | yes |
             | `NOAUTH`, `WRONGPASS` | as in Redis, by the router's users | after login |
+            | `NOPERM` | the user may not run `SLOWLOG`: nothing was sent | once it has [the right](server-document.md#the-slow-log) |
             | `ERR` | refused, for the reason that follows: nothing was sent | no |
 
             ## Served

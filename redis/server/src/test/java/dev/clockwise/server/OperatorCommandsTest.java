@@ -1,0 +1,273 @@
+package dev.clockwise.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.EmptyServers;
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.OtherServers;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** SLOWLOG, ROLE, ACL WHOAMI, MODULE LIST and CONFIG GET on each backend, in RESP2 and RESP3. */
+@Tag("long")
+class OperatorCommandsTest {
+
+    private static final String OK = "+OK\r\n";
+    private static final String USERS = ", users: [ { name: default, password: '" + TestServer.RIGHT
+            + "' }, { name: ops, password: '" + TestServer.RIGHT + "' } ]";
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    @TempDir
+    private Path folder;
+
+    private <T extends AutoCloseable> T manage(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    @Test
+    @Tag("every-redis")
+    void standaloneNodesServeAllCommands() throws Exception {
+        List<Integer> ports = startServers();
+        TestServer.of(folder, ports).close();
+        assertCommands("topology.yaml", ports);
+    }
+
+    @Test
+    void replicatedNodesServeAllCommands() throws Exception {
+        List<Integer> ports = startServers();
+        try (TestServer fleet = TestServer.of(folder, ports)) {
+            fleet.serve(EmptyServers.replicated(
+                    fleet.revision().then(fleet.topology().withReplicas(2))));
+        }
+        assertCommands("topology.yaml", ports);
+    }
+
+    @Test
+    void nodesBehindSentinelServeAllCommands() throws Exception {
+        List<Integer> ports = startServers();
+        int port = FreePorts.take();
+        Path config = Files.writeString(
+                folder.resolve("sentinel.conf"),
+                "bind 127.0.0.1\nport " + port + "\nsentinel monitor a 127.0.0.1 " + ports.get(0)
+                        + " 1\nsentinel monitor b 127.0.0.1 " + ports.get(1) + " 1\n");
+        Process sentinel = new ProcessBuilder(RedisServer.version().path().toString(), config.toString(), "--sentinel")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        resources.push(() -> sentinel.destroyForcibly().waitFor());
+        String address = "redis-sentinel://127.0.0.1:" + port;
+        TestServer.ofNodes(
+                        folder,
+                        List.of(
+                                Node.of("a").withAddress(address + "/a"),
+                                Node.of("b").withAddress(address + "/b")))
+                .close();
+        assertCommands("topology.yaml", ports);
+    }
+
+    @Test
+    void redisClusterServesAllCommands() throws Exception {
+        LocalCluster cluster = manage(LocalCluster.start(RedisServer.version(), 3, 0));
+        assertCommands(
+                cluster.name(),
+                cluster.primaries().stream().map(LocalRedis::port).toList());
+    }
+
+    @Test
+    void slowlogIsDeniedByDefaultAndTheErrorNamesTheRemedy() throws Exception {
+        TestClient client = manage(manage(TestServer.ofFields(folder, "")).talk());
+        for (String command : List.of("SLOWLOG GET", "slowlog len", "SLOWLOG RESET")) {
+            assertThat(client.ask(command)).startsWith("-NOPERM ").contains("slowlogUsers", "--allow-slowlog");
+        }
+        assertThat(client.ask("SLOWLOG HELP")).startsWith("*");
+    }
+
+    @Test
+    void slowlogRightFollowsTheLastSuccessfulLogin() throws Exception {
+        TestClient client = manage(manage(TestServer.ofFields(folder, USERS + ", slowlogUsers: [ops]"))
+                .talk());
+        assertThat(client.ask("ACL WHOAMI")).startsWith("-NOAUTH");
+        client.ask("HELLO 3 AUTH ops right");
+        assertThat(value(client, "ACL WHOAMI")).hasToString("ops");
+        assertThat(client.ask("SLOWLOG LEN")).startsWith(":");
+
+        client.ask("RESET");
+        assertThat(client.ask("SLOWLOG LEN")).startsWith("-NOAUTH");
+        client.send("AUTH ops right\r\nAUTH right\r\nAUTH ops wrong\r\nSLOWLOG LEN\r\n".getBytes(UTF_8));
+        for (String reply : List.of(OK, OK, "-WRONGPASS", "-NOPERM")) {
+            assertThat(client.read()).asString(UTF_8).startsWith(reply);
+        }
+        assertThat(value(client, "ACL WHOAMI")).hasToString("default");
+        assertRefusedInTransaction(client);
+    }
+
+    @Test
+    void slowlogUsersRejectsAnUnknownUser() {
+        assertThatThrownBy(() -> document("t", USERS + ", slowlogUsers: [opz]"))
+                .hasMessageContainingAll("opz", "default, ops");
+        assertThatThrownBy(() -> document("t", ", slowlogUsers: [ops]")).hasMessageContainingAll("ops", "default");
+    }
+
+    @Test
+    void aDeadNodeFailsSlowlogButNotTheRoutersOwnAnswers() throws Exception {
+        TestServer.of(folder, List.of(manage(RedisServer.start()).port(), FreePorts.take()))
+                .close();
+        TestClient client = connect("topology.yaml");
+        assertThat(client.ask("SLOWLOG GET")).startsWith("-NODEDOWN node \"b\"");
+        assertThat(client.ask("SLOWLOG RESET")).contains("1 of 2 nodes");
+        assertThat(value(client, "CONFIG GET databases cluster-enabled"))
+                .hasToString("[databases, 1, cluster-enabled, no]");
+    }
+
+    @Test
+    void moduleListHasTheModulesOfAllNodesAndNeedsNoAdminRight() throws Exception {
+        RedisServer first = manage(RedisServer.start(OtherServers.redis8()));
+        RedisServer second = manage(RedisServer.start(OtherServers.redis8()));
+        RedisServer valkey = manage(RedisServer.start(OtherServers.valkey()));
+        assertThat(manage(first.connect()).ask("ACL SETUSER default -module")).isEqualTo(OK);
+        try (TestServer fleet = TestServer.of(folder, List.of(first.port(), second.port()));
+                TestClient client = fleet.talk();
+                TestClient direct = second.connect()) {
+            for (String hello : List.of("HELLO 2", "HELLO 3")) {
+                client.ask(hello);
+                direct.ask(hello);
+                assertThat(client.ask("MODULE LIST")).contains("vectorset").isEqualTo(direct.ask("MODULE LIST"));
+            }
+            fleet.change(
+                    fleet.topology().with(TestServer.node('b', valkey.port())).withEpoch(2));
+            await().untilAsserted(() -> assertThat(client.ask("MODULE LIST")).isEqualTo("*0\r\n"));
+        }
+    }
+
+    private List<Integer> startServers() throws Exception {
+        return List.of(
+                manage(RedisServer.start()).port(),
+                manage(RedisServer.start("--databases", "4")).port());
+    }
+
+    private ServerDocument document(String topology, String fields) {
+        return ServerDocument.parse(
+                "clockwise: 1\nthreads: 1\nclusters: [ { name: c, listen: '127.0.0.1:0', topology: '" + topology + "'"
+                        + fields + " } ]",
+                folder.resolve("server.yaml"));
+    }
+
+    private TestClient connect(String topology) throws IOException {
+        Server server = manage(Server.start(document(topology, ", slowlogUsers: [default]")));
+        return manage(
+                new TestClient(server.clusters().get(0).listener().address().getPort()));
+    }
+
+    private void assertCommands(String topology, List<Integer> ports) throws IOException {
+        TestClient client = connect(topology);
+        await().untilAsserted(() -> assertThat(client.ask("DBSIZE")).startsWith(":"));
+        for (int protocol : List.of(2, 3)) {
+            client.ask("HELLO " + protocol);
+            assertThat(client.ask("ROLE")).isEqualTo("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n");
+            assertThat(client.ask("ACL WHOAMI")).isEqualTo("$7\r\ndefault\r\n");
+            assertThat(client.ask("MODULE LIST")).startsWith("*");
+            String head = protocol == 2 ? "*2" : "%1";
+            for (String pattern : List.of("databases", "DATABASES", "datab*")) {
+                assertThat(client.ask("CONFIG GET " + pattern))
+                        .isEqualToIgnoringCase(head + "\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
+            }
+            for (String pattern : List.of("cluster-enabled", "cluster-enable?")) {
+                assertThat(value(client, "CONFIG GET " + pattern)).hasToString("[cluster-enabled, no]");
+            }
+            assertSlowlog(client, ports);
+            assertRefusedInTransaction(client);
+        }
+    }
+
+    private void assertSlowlog(TestClient client, List<Integer> ports) throws IOException {
+        long total = 0;
+        for (int port : ports) {
+            TestClient node = manage(new TestClient(port));
+            assertThat(node.ask("CONFIG SET slowlog-log-slower-than 0")).isEqualTo(OK);
+            for (int i = 0; i < 8; i++) {
+                node.ask("ECHO at-" + port);
+            }
+            node.ask("CONFIG SET slowlog-log-slower-than -1");
+            total += ((Value.Number) value(node, "SLOWLOG LEN")).number();
+        }
+        assertThat(value(client, "SLOWLOG LEN")).hasToString("" + total);
+        List<Value> all = items(value(client, "SLOWLOG GET -1"));
+        assertThat(all).hasSize((int) total);
+        assertThat(all.stream()
+                        .map(entry -> items(entry).get(5).toString().replaceFirst(".*@", ""))
+                        .distinct())
+                .hasSameSizeAs(ports);
+        ports.forEach(port -> assertThat(all.toString()).contains("[ECHO, at-" + port + "]"));
+        assertThat(items(value(client, "SLOWLOG GET"))).isEqualTo(all.subList(0, 10));
+        assertThat(items(value(client, "SLOWLOG GET 3"))).isEqualTo(all.subList(0, 3));
+        assertThat(items(value(client, "SLOWLOG GET " + Long.MAX_VALUE))).isEqualTo(all);
+        assertThat(client.ask("SLOWLOG GET 0")).isEqualTo("*0\r\n");
+        for (String count : List.of("x", "1 2", "9".repeat(30))) {
+            assertThat(client.ask("SLOWLOG GET " + count)).startsWith("-ERR ");
+        }
+        assertThat(client.ask("SLOWLOG RESET")).isEqualTo(OK);
+        assertThat(client.ask("SLOWLOG LEN")).isEqualTo(":0\r\n");
+    }
+
+    @Test
+    void slowlogGetReturnsTheNewestEntryFirst() throws Exception {
+        List<Integer> ports = startServers();
+        TestServer.of(folder, ports).close();
+        for (int port : ports) {
+            TestClient node = manage(new TestClient(port));
+            node.ask("CONFIG SET slowlog-log-slower-than 0");
+            Value second = newestTimestamp(node);
+            await().until(() -> !newestTimestamp(node).equals(second));
+            node.ask("CONFIG SET slowlog-log-slower-than -1");
+        }
+        assertThat(items(value(connect("topology.yaml"), "SLOWLOG GET 2")))
+                .extracting(entry -> items(entry).get(5).toString())
+                .containsExactly("@b", "@b");
+    }
+
+    private static Value newestTimestamp(TestClient node) throws IOException {
+        return items(items(value(node, "SLOWLOG GET 1")).get(0)).get(1);
+    }
+
+    private static void assertRefusedInTransaction(TestClient client) throws IOException {
+        client.ask("MULTI");
+        assertThat(client.ask("SLOWLOG GET")).startsWith("-");
+        assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+    }
+
+    private static Value value(TestClient client, String command) throws IOException {
+        return ValueParser.parse(Unpooled.wrappedBuffer(client.ask(TestClient.words(command))));
+    }
+
+    private static List<Value> items(Value array) {
+        return ((Value.Values) array).values();
+    }
+}
