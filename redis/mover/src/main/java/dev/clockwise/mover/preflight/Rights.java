@@ -17,11 +17,18 @@ import java.util.concurrent.CompletableFuture;
  * @param removed the commands that every move needs and the server does not know
  * @param maySave whether it allows {@code BGSAVE}
  * @param mayAnnounce whether it allows the announcement of the switch
+ * @param mayUnblock whether it allows {@code CLIENT UNBLOCK}
  */
-record Rights(boolean known, List<String> missing, List<String> removed, boolean maySave, boolean mayAnnounce) {
+record Rights(
+        boolean known,
+        List<String> missing,
+        List<String> removed,
+        boolean maySave,
+        boolean mayAnnounce,
+        boolean mayUnblock) {
 
     private static final String ALL = """
-            CLIENT LIST, CLIENT KILL ID 0, CLIENT UNBLOCK 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
+            CLIENT LIST, CLIENT KILL ID 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
             TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
     private static final String TARGETS = ALL + ", MSET k v, RESTORE k 0 v";
 
@@ -33,13 +40,14 @@ record Rights(boolean known, List<String> missing, List<String> removed, boolean
         try {
             client.ask("MULTI");
         } catch (MoveException noTransactions) {
-            return new Rights(false, List.of(), List.of(), true, true);
+            return new Rights(false, List.of(), List.of(), true, true, true);
         }
         Map<String, CompletableFuture<String>> answers = new LinkedHashMap<>();
         for (String command : (replicated ? HOLDERS : takes ? TARGETS : ALL).split(",\\s", -1)) {
             answers.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(client, command));
         }
         CompletableFuture<String> save = queue(client, "BGSAVE");
+        CompletableFuture<String> unblock = queue(client, "CLIENT UNBLOCK 0");
         CompletableFuture<String> announce = queue(client, "PUBLISH " + Notifications.SWITCH_CHANNEL + " 0");
         CompletableFuture<String> listen = queue(client, "SUBSCRIBE " + Notifications.SWITCH_CHANNEL);
         CompletableFuture<String> state = replicated
@@ -59,7 +67,8 @@ record Rights(boolean known, List<String> missing, List<String> removed, boolean
                 List.copyOf(answers.keySet()),
                 removed,
                 isAllowed(save),
-                isAllowed(announce) && isAllowed(listen));
+                isAllowed(announce) && isAllowed(listen),
+                isAllowed(unblock));
     }
 
     private static CompletableFuture<String> queue(BlockingNodeClient client, String command) {
@@ -67,6 +76,6 @@ record Rights(boolean known, List<String> missing, List<String> removed, boolean
     }
 
     private static boolean isAllowed(CompletableFuture<String> answer) {
-        return !answer.join().matches(".*(NOPERM|unknown command).*");
+        return !answer.join().matches(".*(NOPERM|unknown (sub)?command).*");
     }
 }

@@ -27,6 +27,7 @@ final class Safeguards {
         Stream.concat(sources.stream(), targets.stream()).distinct().forEach(server -> {
             checks.unknowns(server, replicated);
             checks.notifications(server);
+            checks.unblock(server);
         });
         if (replicated) { // such a move saves nothing, and ReplicaChecks judges the routers
             return checks.findings;
@@ -64,6 +65,17 @@ final class Safeguards {
                     server
                             + " has subscribers and forbids the channel of the switch, so keyspace notifications at the switch may be lost or"
                             + " false: allow +publish +subscribe &" + Notifications.SWITCH_CHANNEL));
+        }
+    }
+
+    private void unblock(Survey server) {
+        if (!server.rights().mayUnblock()) {
+            findings.add(new Finding(
+                    RISK,
+                    "rights",
+                    server
+                            + " forbids CLIENT UNBLOCK, so a blocking command on a moving key fails and may lose the element"
+                            + " that it pops: allow +client|unblock, or stop such clients during the move"));
         }
     }
 

@@ -185,6 +185,7 @@ class PreflightTest {
         "-config -bgsave, RISK persistence, BGSAVE",
         "-bgsave, RISK persistence, BGSAVE",
         "-multi, WARNING unchecked, MULTI",
+        "-client +client|list +client|kill +client|tracking +client|setname +client|id +client|info, RISK rights, CLIENT UNBLOCK",
         "-@dangerous, REFUSED rights, INFO"
     })
     void aCheckThatCannotBeMadeSaysSo(String rules, String finding, String command) throws Exception {
@@ -357,7 +358,7 @@ class PreflightTest {
                 fields,
                 null,
                 format,
-                new Rights(true, List.of(), List.of(), true, true),
+                new Rights(true, List.of(), List.of(), true, true, true),
                 List.of(),
                 List.of(),
                 keys);
