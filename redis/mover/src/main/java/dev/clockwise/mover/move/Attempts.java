@@ -51,8 +51,15 @@ final class Attempts {
 
     /** Each round reads what has become of the document. A round that fails to end the move is repeated too. */
     Result run() {
+        long lastVersion = -1;
         for (int round = 0; ; round++) {
             Revision found = job.document().read();
+            // An attempt backs off after its first publish, which ends any hold. The last round did not get that far.
+            if (found.version() == lastVersion) {
+                job.waits().backOff(round);
+                found = job.document().read();
+            }
+            lastVersion = found.version();
             tookOver |= round == 0 && found.next().isPresent();
             try {
                 return round(found, round >= MOST);

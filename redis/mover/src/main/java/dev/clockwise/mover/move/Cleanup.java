@@ -18,6 +18,7 @@ final class Cleanup {
             try {
                 return abandon(job, now, now);
             } catch (MoveException e) {
+                job.waits().backOff(tries);
                 now = job.document().read();
                 if (tries == MOST_TRIES || !now.topology().equals(found.topology())) {
                     throw e;

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** The topology document, as one mover has changed it. Every publish is a compare-and-set. Its methods throw {@link MoveException}. */
 final class Document {
     private static final Duration STORE_PATIENCE = Duration.ofSeconds(15);
-    private static final Duration RETRY = Duration.ofMillis(250);
 
     private final TopologySource source;
     private final String command;
@@ -40,14 +39,14 @@ final class Document {
     /** Asks the store itself. It waits some time for a store that is unreachable. */
     Revision read() {
         long start = waits.nanoTime();
-        while (true) {
+        for (int tries = 1; ; tries++) {
             try {
                 return waits.toTheEnd(source.read());
             } catch (DocumentException e) {
                 if (waits.isStopped() || waits.since(start).compareTo(STORE_PATIENCE) > 0) {
                     throw new MoveException(String.valueOf(e.getMessage()), e);
                 }
-                waits.pause(RETRY);
+                waits.backOff(tries);
             }
         }
     }

@@ -136,6 +136,7 @@ final class Leftovers {
                 if (!superseded && (!e.isRetryable() || tries++ == MAX_ATTEMPTS)) {
                     throw e;
                 }
+                waits.backOff(superseded ? restarts : tries - 1);
             }
         }
     }

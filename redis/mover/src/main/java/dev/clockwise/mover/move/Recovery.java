@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.Backoff;
 import dev.clockwise.mover.copy.Sides;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -32,7 +33,7 @@ final class Recovery {
     private static final int MAX_ATTEMPTS = 8;
 
     /** Routers that publish during a recovery get this long to finish promoting the nodes. */
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Backoff RETRY_BACKOFF = new Backoff(1_000, 4_000);
 
     /** Routers hold the writes for so long before their primaries change. */
     private static final Duration HOLD = Duration.ofMillis(200);
@@ -145,7 +146,7 @@ final class Recovery {
                     throw e;
                 }
                 job.tally().note("the recovery begins again: " + e.getMessage());
-                job.waits().pause(RETRY_DELAY);
+                job.waits().pause(RETRY_BACKOFF.delay(tries));
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.Backoff;
 import dev.clockwise.router.node.Environment;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 /** The clock and the waits of one mover. A wait throws {@link MoveException}. Only {@link #stop} is thread-safe. */
 final class Waits {
     private static final Duration TICK = Duration.ofMillis(200);
+    private static final Backoff RETRY_BACKOFF = new Backoff(100, 1_000);
 
     private final Environment environment;
     private final EventLoop loop;
@@ -97,6 +99,14 @@ final class Waits {
 
     void pause(Duration time) {
         isDoneWithin(new CompletableFuture<>(), time);
+    }
+
+    /** Waits before a retry. A stop does not end this wait, because the cleanup after a stop retries too. */
+    void backOff(int failures) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        Future<?> unused = loop.schedule(
+                () -> elapsed.complete(null), RETRY_BACKOFF.delay(failures).toNanos(), TimeUnit.NANOSECONDS);
+        waiting.until(elapsed);
     }
 
     boolean isDoneWithin(CompletableFuture<?> work, Duration time) {
