@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,11 +37,16 @@ import java.util.stream.Stream;
 /** Connections to the nodes of one Redis Cluster. Its methods wait, and throw {@link MoveException}. Not thread-safe. */
 public final class Cluster {
     /** A node that is slower is asked again later, so that its failover is noticed meanwhile. */
-    private static final int REPLY_SECONDS = 3;
+    static final int REPLY_SECONDS = 3;
+
+    /** The reply timeout for the transfer of a large key. */
+    static final int MAX_REPLY_SECONDS = 60;
+
+    private static final Pattern DENIED = Pattern.compile("NOPERM|[Uu]nknown (sub)?command");
 
     /** A second try does not help against these. */
     private static final Pattern LASTING = Pattern.compile(
-            "NOPERM|NOAUTH|WRONGPASS|OOM|unknown (sub)?command|support disabled|payload version|Bad data format");
+            DENIED.pattern() + "|NOAUTH|WRONGPASS|OOM|support disabled|payload version|Bad data format");
 
     private final ClusterAddress address;
     private final MoverClock clock;
@@ -53,7 +59,8 @@ public final class Cluster {
     private Cluster(ClusterAddress address, UnaryOperator<NodeOptions> options, MoverClock clock) {
         this.address = address;
         this.clock = clock;
-        nodes = Nodes.unfenced(given -> address.secured(options.apply(given)));
+        nodes = Nodes.unfenced(
+                given -> address.secured(options.apply(given.withReplyTimeout(Duration.ofSeconds(MAX_REPLY_SECONDS)))));
     }
 
     /**
@@ -89,8 +96,11 @@ public final class Cluster {
         return address;
     }
 
-    String host(String server) {
-        return NodeAddress.of(address.node(server)).host();
+    /** Returns the address at which other nodes reach a member. Only a node that has met no other has no IP address. */
+    String peerHost(ClusterMember member) {
+        return member.ip().isEmpty()
+                ? NodeAddress.of(address.node(member.server())).host()
+                : member.ip();
     }
 
     /** Asks all members for their views, and the named servers too. Those need not be members. */
@@ -165,8 +175,8 @@ public final class Cluster {
                 .forEach(server -> replies.put(server, send(server, words("CLUSTER NODES"))));
         replies.forEach((server, reply) -> {
             try {
-                String text =
-                        checked(server, "CLUSTER NODES", await(server, reply)).toString();
+                String text = checked(server, "CLUSTER NODES", await(server, reply, REPLY_SECONDS))
+                        .toString();
                 answers.put(server, ClusterView.parse(text, NodeAddress.of(address.node(server))));
             } catch (MoveException | IllegalArgumentException e) {
                 silent.put(server, String.valueOf(e.getMessage()));
@@ -215,14 +225,20 @@ public final class Cluster {
 
     /** The reply to a command, which may be an error. */
     Value attempt(String server, List<byte[]> command) {
-        return await(server, send(server, command));
+        return attempt(server, command, REPLY_SECONDS);
+    }
+
+    Value attempt(String server, List<byte[]> command, int replySeconds) {
+        return await(server, send(server, command), replySeconds);
     }
 
     /** The same for several commands in one pipeline. */
     List<Value> tryAll(String server, List<List<byte[]>> commands) {
         List<CompletableFuture<Value>> replies =
                 commands.stream().map(command -> send(server, command)).toList();
-        return replies.stream().map(reply -> await(server, reply)).toList();
+        return replies.stream()
+                .map(reply -> await(server, reply, REPLY_SECONDS))
+                .toList();
     }
 
     /** Throws a reply that is an error. A server that lacks a command repeats its arguments, so that part is cut off. */
@@ -248,22 +264,42 @@ public final class Cluster {
                 .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first));
     }
 
-    /** How many keys a server has in each of these slots. */
-    List<Long> counts(String server, List<Integer> slots) {
-        return askAll(
-                        server,
-                        slots.stream()
-                                .map(slot -> "CLUSTER COUNTKEYSINSLOT " + slot)
-                                .toList())
-                .stream()
-                .map(count -> Long.valueOf(count.toString()))
-                .toList();
+    /** Sends commands to a server with a database selected, and then selects database 0 again. */
+    <T> T inDatabase(String server, int database, Supplier<T> commands) {
+        if (database == 0) {
+            return commands.get();
+        }
+        ask(server, "SELECT " + database);
+        try {
+            return commands.get();
+        } finally {
+            if (lines.containsKey(server)) {
+                ask(server, "SELECT 0");
+            }
+        }
+    }
+
+    /** Sends a command, and returns whether the server forbids or lacks it. A denied key does not count. */
+    boolean denies(String server, String command) {
+        Value reply = attempt(server, words(command));
+        return isDenied(reply) && !reply.toString().contains("to access");
+    }
+
+    static boolean isDenied(Value reply) {
+        return reply instanceof Value.Error error
+                && DENIED.matcher(error.text()).find();
+    }
+
+    /** Returns a setting, or empty if the server lacks it or forbids {@code CONFIG GET}. */
+    Optional<String> setting(String server, String name) {
+        return Optional.ofNullable(
+                        map(attempt(server, words("CONFIG GET " + name))).get(name))
+                .map(Value::toString);
     }
 
     /** Whether a server stops when any slot has no owner. It is false if the server does not tell. */
     public boolean requiresFullCoverage(String server) {
-        Value reply = attempt(server, words("CONFIG GET cluster-require-full-coverage"));
-        return String.valueOf(map(reply).get("cluster-require-full-coverage")).equals("yes");
+        return setting(server, "cluster-require-full-coverage").equals(Optional.of("yes"));
     }
 
     /** The elements of an array; none for any other reply. */
@@ -293,10 +329,10 @@ public final class Cluster {
         return line.send(command.toArray(byte[][]::new));
     }
 
-    private Value await(String server, CompletableFuture<Value> reply) {
+    private Value await(String server, CompletableFuture<Value> reply, int seconds) {
         String why;
         try {
-            return reply.get(REPLY_SECONDS, TimeUnit.SECONDS);
+            return reply.get(seconds, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             why = String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
         } catch (TimeoutException e) {

@@ -3,6 +3,7 @@ package dev.clockwise.mover.cluster;
 import static java.util.Objects.requireNonNull;
 
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.Backoff;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.topology.text.Wording;
@@ -50,6 +51,9 @@ public final class ClusterMover {
             Duration took,
             @Nullable String problem) {}
 
+    /** The maximum is low because a failover hides the moved keys of an open slot until the next round. */
+    private static final Backoff ROUND_BACKOFF = new Backoff(25, 400);
+
     private final Cluster cluster;
     private final Listener listener;
     private final Pace pace;
@@ -66,6 +70,7 @@ public final class ClusterMover {
     private List<String> watched = List.of();
 
     private boolean alone;
+    private int idleRounds;
 
     private ClusterMover(
             Cluster cluster, SlotGoal goal, Throttle throttle, long bytesPerKey, Listener listener, boolean cancels) {
@@ -137,6 +142,7 @@ public final class ClusterMover {
         long start = cluster.clock().nanoTime();
         Patience patience = new Patience(start);
         while (true) {
+            long workBefore = pace.slots() + pace.keys();
             String problem = "the nodes do not carry out what they accept";
             try {
                 Optional<End> end = round();
@@ -149,7 +155,10 @@ public final class ClusterMover {
                     return result(End.FAILED, start, problem);
                 }
                 alone = false;
-                pace.nap();
+            }
+            idleRounds = pace.slots() + pace.keys() == workBefore ? idleRounds + 1 : 0;
+            if (idleRounds > 0) {
+                cluster.clock().sleep(ROUND_BACKOFF.delay(idleRounds));
             }
             patience.afterRound(cluster.clock().nanoTime(), pace.slots() + pace.keys(), pace.wasStopped());
             if (patience.isOver()) {
@@ -179,6 +188,7 @@ public final class ClusterMover {
         if (!now.open().isEmpty()) {
             note("closing the open slot " + now.open().get(0));
             byKey.mend(now.open().get(0), now, goal);
+            idleRounds = now.open().size() > 1 ? 0 : idleRounds; // one of many open slots is progress
         } else if (now.primaries().stream().noneMatch(atomic::await)) {
             return pace.isStopped() ? Optional.of(End.CANCELLED) : advance(now);
         }
@@ -217,10 +227,29 @@ public final class ClusterMover {
         copyFunctions(source, target);
         if (atomic.isPossible(source, target)) {
             note("the servers move ranges of slots themselves");
-            atomic.move(source, target, transfer.slots());
+            atomic.move(source, target, transfer.slots(), this::note);
         } else {
             note("moving slot by slot, with MIGRATE");
-            byKey.move(source, target, transfer.slots());
+            try {
+                byKey.move(source, target, transfer.slots());
+            } catch (MoveException e) {
+                if (!e.isRetryable()) {
+                    closeOpenSlots();
+                }
+                throw e;
+            }
+        }
+    }
+
+    /** Tries to leave no slot open after a failure that ends the move. */
+    private void closeOpenSlots() {
+        try {
+            ClusterSnapshot now = cluster.read(goal.servers());
+            if (now.problems().isEmpty()) {
+                now.open().forEach(slot -> byKey.mend(slot, now, goal));
+            }
+        } catch (MoveException e) {
+            note("a slot may remain open: " + e.getMessage());
         }
     }
 

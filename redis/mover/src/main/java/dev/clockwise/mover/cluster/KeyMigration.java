@@ -1,20 +1,15 @@
 package dev.clockwise.mover.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
-import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.text.Wording;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Moves slots key by key, by {@code CLUSTER SETSLOT} and {@code MIGRATE}, and closes slots that were left open. */
 final class KeyMigration {
@@ -22,33 +17,56 @@ final class KeyMigration {
     private static final int KEYS = 100;
 
     private static final int SLOTS = 512;
-    private static final long MIGRATE_MILLIS = 10_000;
-    private static final String NODE_TIMEOUT = "cluster-node-timeout";
+
+    /** The keys of a slot can only be listed in one reply, which blocks the source. */
+    private static final int MAX_CHECKED_KEYS = 1_000_000;
 
     private final Cluster cluster;
     private final Pace pace;
-    private final Map<String, Long> timeouts = new HashMap<>();
+    private final TransferRetries retries;
 
     KeyMigration(Cluster cluster, Pace pace) {
         this.cluster = cluster;
         this.pace = pace;
+        retries = new TransferRetries(cluster.clock());
     }
 
     /** Moves the first few of these slots. */
     void move(ClusterMember source, ClusterMember target, List<Integer> slots) {
         List<Integer> batch = slots.subList(0, Math.min(SLOTS, slots.size()));
         requireEpoch(source, target);
-        List<Long> counts = cluster.counts(target.server(), batch);
+        long[] counts = Database.totalCounts(cluster, target.server(), batch);
+        KeySender sender = new KeySender(cluster, source, target);
         for (int i = 0; i < batch.size(); i++) {
             pace.await();
             if (pace.isStopped()) {
                 return;
             }
-            if (counts.get(i) > 0) {
-                throw strayKeys(batch.get(i), source, target);
+            int slot = batch.get(i);
+            if (counts[i] > 0) {
+                throw strayKeys(slot, source, target);
             }
-            set(target, batch.get(i), "IMPORTING " + source.id());
-            finish(batch.get(i), source, target);
+            retries.attempt(source, target, () -> {
+                requireMovable(slot, source, target, sender);
+                set(target, slot, "IMPORTING " + source.id());
+                finish(slot, source, target, sender);
+            });
+        }
+    }
+
+    /** Checks a slot before it opens. A key that has left cannot return, because a migrating source accepts no new keys. */
+    private void requireMovable(int slot, ClusterMember source, ClusterMember target, KeySender sender) {
+        long bytes = 0;
+        for (Database database : Database.inUse(cluster, source.server())) {
+            List<SizedKey> keys = database.measure(keys(slot, database, target, MAX_CHECKED_KEYS), 0);
+            sender.probe(database, keys);
+            bytes += keys.stream().mapToLong(SizedKey::bytes).sum();
+        }
+        Map<String, String> memory = bytes == 0 ? Map.of() : cluster.fields(target.server(), "INFO memory");
+        if ("noeviction".equals(memory.get("maxmemory_policy"))) {
+            SlotPreflight.room(target.server(), memory, bytes).ifPresent(finding -> {
+                throw new MoveException("slot " + slot + " cannot move: " + finding.text());
+            });
         }
     }
 
@@ -64,57 +82,43 @@ final class KeyMigration {
     }
 
     /** The target must be importing. */
-    private void finish(int slot, ClusterMember source, ClusterMember target) {
+    private void finish(int slot, ClusterMember source, ClusterMember target, KeySender sender) {
         set(source, slot, "MIGRATING " + target.id());
-        for (List<Value> keys = keys(slot, source); !keys.isEmpty(); keys = keys(slot, source)) {
-            pace.await();
-            // A command that waits at a stopped source may run after its failover. Without REPLACE it overwrites
-            // nothing.
-            Value reply = migrate(keys, source, target, "");
-            if (reply.toString().contains("BUSYKEY")) {
-                reply = migrate(keys, source, target, " REPLACE");
+        for (Database database : Database.inUse(cluster, source.server())) {
+            while (true) {
+                List<Value> keys = keys(slot, database, target, Math.min(KEYS, pace.keysPerSecond()));
+                if (keys.isEmpty()) {
+                    break;
+                }
+                pace.await();
+                sender.send(database, database.measure(keys, 0));
+                pace.moved(0, keys.size());
             }
-            Cluster.checked(source.server(), "MIGRATE to " + target.server(), reply);
-            pace.moved(0, keys.size());
         }
+        requirePrimary(source.server());
         set(target, slot, "NODE " + target.id());
         pace.moved(1, 0);
         set(source, slot, "NODE " + target.id());
     }
 
-    /** A source that has become a replica may be empty while it loads, so its role is read behind the keys. */
-    private List<Value> keys(int slot, ClusterMember source) {
-        long most = Math.min(KEYS, pace.keysPerSecond());
-        List<Value> replies =
-                cluster.askAll(source.server(), List.of("CLUSTER GETKEYSINSLOT " + slot + " " + most, "ROLE"));
-        if (!replies.get(1).toString().startsWith("[master")) {
-            throw MoveException.retryable(source.server() + " has become a replica");
+    /** Returns keys of a slot. Throws if the two nodes are in no state to transfer them. */
+    private List<Value> keys(int slot, Database database, ClusterMember target, long max) {
+        List<Value> keys = database.keys(List.of(slot), max);
+        if (!keys.isEmpty()) {
+            requirePrimary(database.server());
+            // If its SELECT failed, MIGRATE would write the keys to another database.
+            database.missingAt(target.server()).ifPresent(problem -> {
+                throw new MoveException(problem);
+            });
         }
-        return Cluster.list(replies.get(0));
+        return keys;
     }
 
-    private Value migrate(List<Value> keys, ClusterMember source, ClusterMember target, String option) {
-        NodeAddress address = NodeAddress.of(cluster.address().node(target.server()));
-        String host = target.ip().isEmpty() ? address.host() : target.ip();
-        // The word between the two spaces is the empty key, which stands for KEYS.
-        List<byte[]> command = new ArrayList<>(
-                Cluster.words("MIGRATE " + host + " " + target.port() + "  0 " + timeout(source) + option));
-        if (address.password() != null) {
-            Stream.of("AUTH2", Objects.requireNonNullElse(address.user(), "default"), address.password())
-                    .forEach(word -> command.add(word.getBytes(UTF_8)));
+    /** A source that has become a replica may be empty while it loads, so its role is read after the keys. */
+    private void requirePrimary(String source) {
+        if (!cluster.ask(source, "ROLE").toString().startsWith("[master")) {
+            throw MoveException.retryable(source + " has become a replica");
         }
-        command.addAll(Cluster.words("KEYS"));
-        keys.forEach(key -> command.add(Cluster.bytes(key)));
-        return cluster.attempt(source.server(), command);
-    }
-
-    /** A source stands still while its target is silent. The cluster must not take it for dead meanwhile. */
-    private long timeout(ClusterMember source) {
-        return timeouts.computeIfAbsent(source.server(), server -> {
-            Value setting = Cluster.map(cluster.attempt(server, Cluster.words("CONFIG GET " + NODE_TIMEOUT)))
-                    .get(NODE_TIMEOUT);
-            return Math.min(MIGRATE_MILLIS, Long.parseLong(Objects.toString(setting, "15000")) / 2);
-        });
     }
 
     /** Closes an open slot. It stays with its owner if no key has left, and else goes to the node that has those keys. */
@@ -145,7 +149,7 @@ final class KeyMigration {
         set(owner, slot, "MIGRATING " + target.id());
         set(target, slot, "IMPORTING " + owner.id());
         requireEpoch(owner, target);
-        finish(slot, owner, target);
+        retries.attempt(owner, target, () -> finish(slot, owner, target, new KeySender(cluster, owner, target)));
     }
 
     /** A node without keys of the slot loses its mark. It is counted again, because a client may have written just before. */
@@ -182,12 +186,14 @@ final class KeyMigration {
     }
 
     private long count(int slot, ClusterMember node) {
-        return cluster.counts(node.server(), List.of(slot)).get(0);
+        return Database.totalCounts(cluster, node.server(), List.of(slot))[0];
     }
 
     private MoveException strayKeys(int slot, ClusterMember owner, ClusterMember holder) {
-        List<String> names = Cluster.list(cluster.ask(holder.server(), "CLUSTER GETKEYSINSLOT " + slot + " 3")).stream()
-                .map(key -> Wording.quoted(key.toString()))
+        List<String> names = Database.inUse(cluster, holder.server()).stream()
+                .flatMap(database -> database.keys(List.of(slot), 3).stream()
+                        .map(key -> Wording.quoted(key.toString()) + " in database " + database.index()))
+                .limit(3)
                 .toList();
         return new MoveException(holder.server() + " has keys of slot " + slot + ", such as " + String.join(", ", names)
                 + ", but " + owner.server()

@@ -60,8 +60,9 @@ final class Membership {
         for (ClusterView other : now.views()) {
             ClusterMember member = other.self();
             if (other.withId(view.self().id()).isEmpty()) {
-                String ip = member.ip().isEmpty() ? cluster.host(member.server()) : member.ip();
-                cluster.ask(server, "CLUSTER MEET " + ip + " " + member.port() + " " + member.busPort());
+                cluster.ask(
+                        server,
+                        "CLUSTER MEET " + cluster.peerHost(member) + " " + member.port() + " " + member.busPort());
             }
         }
         throw MoveException.retryable(

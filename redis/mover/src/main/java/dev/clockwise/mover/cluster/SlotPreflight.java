@@ -1,6 +1,6 @@
 package dev.clockwise.mover.cluster;
 
-import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.router.cluster.ClusterView;
@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  */
 public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> bigKeys, List<Finding> findings) {
     private static final int SAMPLE = 20_000;
+    private static final int ELEMENT_SAMPLES = 5;
 
     /** So many slots are read in one pipeline. */
     private static final int SLOTS = 64;
@@ -35,7 +36,10 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
     public static SlotPreflight of(Cluster cluster, ClusterSnapshot now, SlotGoal goal, boolean allKeys) {
         List<Finding> findings = new ArrayList<>();
         goal.joining(now).forEach(server -> joiner(cluster, now, server).ifPresent(findings::add));
-        if (findings.stream().anyMatch(finding -> finding.level() == Finding.Level.REFUSED)) {
+        if (!has(findings, Finding.Level.REFUSED)) {
+            findings.addAll(SlotRights.check(cluster, now, goal));
+        }
+        if (has(findings, Finding.Level.REFUSED)) {
             findings.sort(Comparator.comparing(Finding::level));
             return new SlotPreflight(0, 0, false, List.of(), findings);
         }
@@ -48,8 +52,7 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
         List<SlotTransfer> transfers = goal.transfers(now);
         long keys = 0;
         for (SlotTransfer transfer : transfers) {
-            keys += cluster.counts(transfer.source(), transfer.slots()).stream()
-                    .mapToLong(Long::longValue)
+            keys += Arrays.stream(Database.totalCounts(cluster, transfer.source(), transfer.slots()))
                     .sum();
         }
         boolean all = allKeys || keys <= SAMPLE;
@@ -58,13 +61,28 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
         Map<String, Long> gains = new TreeMap<>();
         for (SlotTransfer transfer : transfers) {
             List<Integer> slots = transfer.slots();
-            for (int from = 0; from < slots.size(); from += SLOTS) {
-                List<Integer> some = slots.subList(from, Math.min(slots.size(), from + SLOTS));
-                gains.merge(transfer.target(), measure(cluster, transfer.source(), some, eachSlot, big), Long::sum);
+            List<BigKey> found = new ArrayList<>();
+            for (Database database : Database.inUse(cluster, transfer.source())) {
+                long bytes = 0;
+                for (int from = 0; from < slots.size(); from += SLOTS) {
+                    bytes += measure(
+                            database, slots.subList(from, Math.min(slots.size(), from + SLOTS)), eachSlot, found);
+                }
+                gains.merge(transfer.target(), bytes, Long::sum);
+                if (bytes > 0) {
+                    database.missingAt(transfer.target())
+                            .ifPresent(text -> findings.add(new Finding(Finding.Level.REFUSED, "databases", text)));
+                }
             }
+            big.addAll(found);
+            found.stream()
+                    .max(Comparator.comparingLong(BigKey::bytes))
+                    .flatMap(largest -> keySize(cluster, transfer, largest))
+                    .ifPresent(findings::add);
             version(cluster, transfer).ifPresent(findings::add);
         }
-        gains.forEach((target, bytes) -> room(cluster, target, bytes).ifPresent(findings::add));
+        gains.forEach((target, bytes) ->
+                room(target, cluster.fields(target, "INFO memory"), bytes).ifPresent(findings::add));
         big.sort(Comparator.comparingLong(BigKey::bytes).reversed());
         findings.sort(Comparator.comparing(Finding::level));
         return new SlotPreflight(
@@ -73,6 +91,10 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
 
     /** Whether a finding has this level. */
     public boolean has(Finding.Level level) {
+        return has(findings, level);
+    }
+
+    private static boolean has(List<Finding> findings, Finding.Level level) {
         return findings.stream().anyMatch(finding -> finding.level() == level);
     }
 
@@ -88,7 +110,7 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
                     Finding.Level.WARNING,
                     "replica",
                     server + " is a replica now: it drops its copy, and its primary has one replica less"));
-        } else if (!cluster.ask(server, "DBSIZE").toString().equals("0")) {
+        } else if (!Database.inUse(cluster, server).isEmpty()) {
             why = server + " holds keys: name an empty server";
         } else {
             return Optional.empty();
@@ -97,48 +119,38 @@ public record SlotPreflight(long keys, long bytes, boolean sawAll, List<BigKey> 
     }
 
     /** The memory of some slots. Keys that were not read count as the mean of the small ones. Big keys are added to {@code big}. */
-    private static long measure(Cluster cluster, String server, List<Integer> slots, int eachSlot, List<BigKey> big) {
-        long count = cluster.counts(server, slots).stream()
-                .mapToLong(Long::longValue)
-                .sum();
-        List<Value> keys = cluster
-                .askAll(
-                        server,
-                        slots.stream()
-                                .map(slot -> "CLUSTER GETKEYSINSLOT " + slot + " " + Math.min(eachSlot, count))
-                                .toList())
-                .stream()
-                .flatMap(reply -> Cluster.list(reply).stream())
-                .toList();
+    private static long measure(Database database, List<Integer> slots, int eachSlot, List<BigKey> big) {
+        long count = Arrays.stream(database.counts(slots)).sum();
+        List<Value> keys = database.keys(slots, Math.min(eachSlot, count));
         long bigBytes = 0;
         LongSummaryStatistics small = new LongSummaryStatistics();
-        for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH) {
-            List<Value> some = keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH));
-            List<Value> sizes = cluster.tryAll(
-                    server,
-                    some.stream().map(key -> Cluster.words("MEMORY USAGE", key)).toList());
-            for (int i = 0; i < some.size(); i++) {
-                if (sizes.get(i).toString().startsWith("NOPERM")) {
-                    Cluster.checked(server, "MEMORY USAGE", sizes.get(i));
-                }
-                // Any other reply means that the key has gone meanwhile.
-                long bytes = sizes.get(i) instanceof Value.Number size ? size.number() : 0;
-                if (bytes > BigKey.BYTES) {
-                    String type = cluster.attempt(server, Cluster.words("TYPE", some.get(i)))
-                            .toString();
-                    big.add(new BigKey(Cluster.bytes(some.get(i)), type, 0, bytes, true));
-                    bigBytes += bytes;
-                } else {
-                    small.accept(bytes);
-                }
+        for (SizedKey key : database.measure(keys, ELEMENT_SAMPLES)) {
+            if (key.bytes() > BigKey.BYTES) {
+                big.add(new BigKey(Cluster.bytes(key.name()), database.type(key.name()), 0, key.bytes(), true));
+                bigBytes += key.bytes();
+            } else {
+                small.accept(key.bytes());
             }
         }
         return bigBytes + small.getSum() + (long) (small.getAverage() * Math.max(0, count - keys.size()));
     }
 
-    /** Redis imports past its limit, and then evicts. */
-    private static Optional<Finding> room(Cluster cluster, String target, long bytes) {
-        Map<String, String> memory = cluster.fields(target, "INFO memory");
+    /** Never a refusal, because a serialized key is often much smaller than its memory. The mover tests the key itself. */
+    private static Optional<Finding> keySize(Cluster cluster, SlotTransfer transfer, BigKey key) {
+        KeySizeLimit limit = KeySizeLimit.of(cluster, transfer.target());
+        if (key.bytes() <= limit.bytes()) {
+            return Optional.empty();
+        }
+        boolean atomic = AtomicMigration.isSupported(cluster, transfer.source(), transfer.target());
+        boolean likely = !atomic && (limit.known() || key.bytes() > KeySizeLimit.DEFAULT_BYTES);
+        return Optional.of(new Finding(
+                likely ? Finding.Level.RISK : Finding.Level.WARNING,
+                "key-size",
+                (atomic ? "if the move falls back to MIGRATE, " : "") + limit.describe(key.name(), key.bytes())));
+    }
+
+    /** Compares a gain with the target's {@code INFO memory}. Redis imports past its limit, and then evicts. */
+    static Optional<Finding> room(String target, Map<String, String> memory, long bytes) {
         long limit = Long.parseLong(memory.getOrDefault("maxmemory", "0"));
         long free = Math.max(0, limit - Long.parseLong(memory.getOrDefault("used_memory", "0")));
         // MEMORY USAGE leaves out the server's own tables.
