@@ -53,6 +53,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
 
     private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long URGENT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_DEFERRAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Without a usable view for this long, the topology is stale, and an older view or a rebuilt cluster is accepted. */
     private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -76,7 +77,11 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private long askedAt;
     private long adoptedAt;
     private int turn;
-    private boolean deferred;
+
+    /** The last view that waits for a disputed owner to confirm it. */
+    private @Nullable ClusterView deferred;
+
+    private long deferredAt;
 
     private ClusterSource(ClusterAddress address, UnaryOperator<NodeOptions> options, EventLoops loops) {
         this.address = address;
@@ -166,7 +171,10 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
             address.seeds().stream().filter(seed -> !poller.isBusy(seed)).forEach(seed -> ask(seed, false));
             // Always the same member, so that nodes with different settings do not make the topology flap.
             state.members().stream().sorted().findFirst().ifPresent(server -> ask(server, true));
-        } else if (deferred || state.isTroubled() || now() - stalledAt < CALM_NANOS || now() - askedAt >= CALM_NANOS) {
+        } else if (deferred != null
+                || state.isTroubled()
+                || now() - stalledAt < CALM_NANOS
+                || now() - askedAt >= CALM_NANOS) {
             askNext();
         }
     }
@@ -230,13 +238,14 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
             reportIfStale(server + " knows no node with slots; start the other nodes, or create the cluster");
         } else if (state.view().isSameClusterAs(view)) {
             if ((state.members().contains(server) || areMembersSilent()) && (!state.isNewerThan(view) || isStale())) {
-                adopt(view);
+                adoptUnlessDisputed(view);
             }
         } else if (isStale() && identity.isRebuiltAs(view)) {
             LOG.warn(
                     "{} was rebuilt with new node ids: the router serves the new cluster, which may lack the old keys",
                     address);
             identity = new ClusterIdentity();
+            deferred = null;
             foreignSeeds = List.of();
             adopt(view);
         } else {
@@ -244,18 +253,28 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         }
     }
 
+    /** A view in which a live owner has lost its slots waits briefly for that owner to confirm it. */
+    private void adoptUnlessDisputed(ClusterView reported) {
+        ClusterView view = ClusterState.withKnownReplicas(state.view(), reported);
+        view = deferred == null ? view : ClusterState.withKnownReplicas(deferred, view);
+        String disputed = state.disputedOwnerIn(view).orElse(null);
+        if (disputed != null && deferred == null) {
+            deferredAt = now();
+        }
+        if (disputed != null && now() - deferredAt < MAX_DEFERRAL_NANOS) {
+            deferred = view;
+            askSoon(address.node(disputed));
+            return;
+        }
+        if (deferred != null && (view.epoch() >= deferred.epoch() || state.isNewerThan(view))) {
+            deferred = null;
+        }
+        adopt(view);
+    }
+
     private void adopt(ClusterView view) {
         ClusterState before = state;
         ClusterState next = ClusterState.of(view, address, before);
-        // In a planned failover the old primary learns of its successor within milliseconds, and then redirects its
-        // commands.
-        deferred = !deferred
-                && next.replaced().stream()
-                        .anyMatch(server -> !before.replaced().contains(server)
-                                && !before.failing().contains(server));
-        if (deferred) {
-            return;
-        }
         adoptedAt = now();
         state = next;
         identity.recordAdopted(view);

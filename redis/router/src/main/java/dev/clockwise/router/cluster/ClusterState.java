@@ -5,7 +5,9 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,39 @@ record ClusterState(
                 .filter(member -> succeeded.contains(member.id()) || replaced.contains(member.server()))
                 .map(ClusterMember::server)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns a later view with the known replicas kept. Other nodes list a demoted primary as an empty one for seconds. */
+    static ClusterView withKnownReplicas(ClusterView view, ClusterView later) {
+        List<ClusterMember> corrected = later.members().stream()
+                .map(member -> member.isPrimary()
+                                && member.slots().isEmpty()
+                                && !member.isSuspected()
+                                && !member.equals(later.self())
+                        ? view.withId(member.id())
+                                .filter(ClusterMember::isReplica)
+                                .orElse(member)
+                        : member)
+                .toList();
+        return new ClusterView(later.self(), corrected, later.open(), later.endpointType());
+    }
+
+    /**
+     * Returns a live owner that has no slots in another node's view, yet does not replicate a successor there. After a
+     * failover, gossip can show either the old or the new primary like that for seconds. Its own view decides.
+     */
+    Optional<String> disputedOwnerIn(ClusterView later) {
+        for (ClusterMember owner : view.primaries()) {
+            ClusterMember now = later.withId(owner.id()).orElse(owner);
+            boolean lostSlots = !owner.slots().isEmpty() && now.slots().isEmpty();
+            boolean hasSuccessor = later.withId(now.primaryId())
+                    .filter(next -> !next.slots().isEmpty() && next.epoch() > owner.epoch())
+                    .isPresent();
+            if (lostSlots && !hasSuccessor && !owner.hasFailed() && !now.isSuspected() && !now.equals(later.self())) {
+                return Optional.of(owner.server());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns whether another view of this cluster misses a failover that this one has. */

@@ -61,6 +61,27 @@ class ClusterStateTest {
         assertThat(calm().isNewerThan(takeover)).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2 master - 2, 3 master - 3 100-16383, true",
+        "2 master - 2, 3 master - 2 100-16383, true",
+        "2 master - 2, 3 slave 2 2, true",
+        "2 slave 3 3, 3 slave 2 2, true",
+        "2 slave 3 3, 3 master - 3 100-16383, false",
+        "'2 master,fail - 2', 3 master - 3 100-16383, false"
+    })
+    void aLiveOwnerIsDisputedIfGossipShowsHalfAFailover(String owner, String replica, boolean disputed) {
+        assertThat(calm().disputedOwnerIn(view("1 master - 1 0-99", owner, replica))
+                        .isPresent())
+                .isEqualTo(disputed);
+    }
+
+    @Test
+    void aKnownReplicaIsNoEmptyPrimaryByAnotherNodesView() {
+        ClusterView stale = view("1 master - 1 0-99", "2 master - 2 100-16383", "3 master - 0");
+        assertThat(ClusterState.withKnownReplicas(calm().view(), stale)).isEqualTo(calm().view());
+    }
+
     @Test
     void aDrainedPrimaryIsNotReplaced() {
         ClusterState drained =
