@@ -68,7 +68,7 @@ final class SubscriberConnection implements PushListener {
             } else {
                 InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
                 Redirect redirect = loop.cluster() == null ? null : Redirect.in(failed.error());
-                if (redirect != null && redirect.namesNode() && topic.redirected(this, place)) {
+                if (redirect != null && topic.redirected(this, place, redirect)) {
                     hub.placeAgain(topic, node());
                 } else {
                     topic.failed(
@@ -132,12 +132,19 @@ final class SubscriberConnection implements PushListener {
         return false;
     }
 
-    /** A cluster's node has ended a subscription, because its slot has moved. Its subscribers may miss messages, and are closed. */
+    /**
+     * A cluster's node has ended a subscription, because its slot has a new owner. With {@code wait=} it is renewed, which
+     * the node accepts after a failover within its shard. Otherwise the subscribers are closed.
+     */
     private void ended(String channel) {
         for (Topic topic : List.copyOf(topics)) {
             if (topic.kind() == Topic.Kind.SHARD && topic.name().equals(channel)) {
-                topics.remove(topic);
-                topic.lost(this, "TRYAGAIN the slot of this channel has moved: subscribe again");
+                if (hub.failoverRetries() > 0) {
+                    topic.rejoin(this);
+                } else {
+                    topics.remove(topic);
+                    topic.lost(this, "TRYAGAIN the slot of this channel has moved: subscribe again");
+                }
             }
         }
     }

@@ -173,6 +173,11 @@ public final class SubscriptionHub implements TableWatcher {
         });
     }
 
+    /** Returns how often a topic can be placed again within the wait for a cluster's failover. */
+    long failoverRetries() {
+        return cluster == null ? 0 : cluster.failoverWait().toNanos() / REDIRECT_NANOS;
+    }
+
     private SubscriberConnection feed(Node node) {
         return feeds.computeIfAbsent(server(node), absent -> new SubscriberConnection(this, loop, node));
     }

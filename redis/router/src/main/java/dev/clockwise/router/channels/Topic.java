@@ -2,6 +2,7 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.route.Notifications;
+import dev.clockwise.router.route.Redirect;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -185,7 +186,7 @@ final class Topic {
 
     void confirmed(Place place) {
         place.confirmed = true;
-
+        redirects = 0;
         settle();
     }
 
@@ -243,9 +244,16 @@ final class Topic {
         }
     }
 
-    /** The node does not own the slot of this shard channel. Returns whether it should be placed again. */
-    boolean redirected(SubscriberConnection feed, Place place) {
-        if (++redirects > MOST_REDIRECTS || !places.remove(feed, place)) {
+    /** Subscribes again at a node that has ended the subscription. */
+    void rejoin(SubscriberConnection feed) {
+        places.remove(feed);
+        placeAt(List.of(feed), List.of());
+    }
+
+    /** The node does not serve the slot of this shard channel now. Returns whether it should be placed again. */
+    boolean redirected(SubscriberConnection feed, Place place, Redirect redirect) {
+        long limit = !redirect.namesNode() ? hub.failoverRetries() : listeners.isEmpty() ? MOST_REDIRECTS : 0;
+        if (++redirects > limit || !places.remove(feed, place)) {
             return false;
         }
         feed.forget(this);

@@ -241,10 +241,13 @@ final class BlockingCommands {
         protected void answered(ByteBuf reply) {
             waits.remove(command.client);
             ended = true;
+            Redirect redirect = redirects == null ? null : Redirect.in(reply);
+            if (redirect != null && redirect.kind() == Redirect.Kind.AGAIN) {
+                connection.close(); // a demoted primary closes it after UNBLOCKED
+            }
             // A late UNBLOCK must not hit the connection's next user.
             CompletableFuture<?> free =
                     unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
-            Redirect redirect = redirects == null ? null : Redirect.in(reply);
             if (recalled
                     && RedisProtocol.isError(reply)
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {

@@ -7,6 +7,7 @@ import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Gather;
 import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -45,6 +46,9 @@ final class Command {
     /** The redirects of a blocking command or EXEC in a Redis Cluster. */
     Redirects.@Nullable Trail trail;
 
+    /** Whether it was sent again because its cluster node was replaced. A scan cursor is invalid at the new node. */
+    boolean failedOver;
+
     Command(RedisClient client, CommandSpec spec, Treatment treatment, Request request, PendingReply pending) {
         this.client = client;
         this.session = client.session();
@@ -70,7 +74,8 @@ final class Command {
 
     /** Sends a call for it on the shared connection to a node. */
     void send(Node node, Call call) {
-        if (client.slotCalls != null && treatment != Treatment.EVERY && treatment != Treatment.SCAN) {
+        // INFO reports the nodes that answer, so it never waits for a failover.
+        if (client.slotCalls != null && spec.gather() != Gather.INFO) {
             client.slotCalls.send(this, node, call);
         } else {
             session.send(client.to(node), call.countedAs(spec.kind()).markedIf(spec.isScript()));

@@ -82,7 +82,7 @@ final class CommandExecutor {
         NearCache cache = shared.nearCache();
         this.near = cache == null ? null : new NearReads(loop, planner, cache, this::resume);
         ClusterFeed cluster = loop.cluster();
-        this.redirects = cluster == null ? null : new Redirects(loop, cluster);
+        this.redirects = cluster == null ? null : new Redirects(loop, cluster, scripts);
         this.blocking = new BlockingCommands(loop, planner, replicated, redirects, this::retry);
         this.listing = new KeyListing(planner);
         this.hub = new SubscriptionHub(loop);

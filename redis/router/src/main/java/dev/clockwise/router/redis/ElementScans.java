@@ -30,8 +30,8 @@ final class ElementScans {
 
     /** Sends the only part of a plan. */
     static void send(Command command, Plan.Part part) {
-        JoinedReply reply =
-                new JoinedReply(command.pending, replies -> forClient(command.client, part.node(), replies[0]), 1);
+        JoinedReply reply = new JoinedReply(
+                command.pending, replies -> forClient(command.client, part.node(), replies[0], command.failedOver), 1);
         command.send(part.node(), reply.call(0, forServer(part.node(), part.frame()), true));
     }
 
@@ -57,17 +57,17 @@ final class ElementScans {
         return changed;
     }
 
-    /** The reply with a marked cursor. The server's reply stays the caller's. */
-    private static ByteBuf forClient(RedisClient client, Node node, ByteBuf reply) {
+    /** The reply with a marked cursor, or with one that restarts the scan. The server's reply stays the caller's. */
+    private static ByteBuf forClient(RedisClient client, Node node, ByteBuf reply, boolean restart) {
         List<ByteBuf> page = ValueParser.elements(reply);
         long there = page.size() == 2 ? cursor(page.get(0)) : 0;
-        if (there == 0) {
+        if (page.size() != 2 || (there == 0 && !restart)) {
             return reply.retainedDuplicate();
         }
         if (there >>> (Long.SIZE - 1 - MARK_BITS) != 0) {
             return KeyListing.cursorTooLarge(client, there);
         }
-        String marked = Long.toString((there << MARK_BITS) | mark(node));
+        String marked = Long.toString(restart ? 1L << MARK_BITS : (there << MARK_BITS) | mark(node));
         return client.writing(out -> out.array(2).blob(marked).raw(page.get(1)));
     }
 
@@ -80,7 +80,7 @@ final class ElementScans {
         List<ByteBuf> made = new ArrayList<>();
         try {
             scans.stream().forEach(place -> {
-                ByteBuf page = forClient(client, node, replies.get(place));
+                ByteBuf page = forClient(client, node, replies.get(place), false);
                 made.add(page);
                 replies.set(place, page);
             });

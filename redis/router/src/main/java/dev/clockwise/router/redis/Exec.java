@@ -1,6 +1,5 @@
 package dev.clockwise.router.redis;
 
-import dev.clockwise.Node;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.node.Call;
@@ -141,7 +140,7 @@ final class Exec extends RelayedCall {
             reply.release();
             end(Failure.Kind.UNKNOWN.code() + " node " + to.node().quotedId() + " refused MULTI (" + cause
                     + "), so the commands may have been done one by one: allow MULTI there");
-        } else if (redirects != null && isRedirected(redirects, reply)) {
+        } else if (redirects != null && isRedirected(reply)) {
             reply.release();
         } else if (!cause.isEmpty() && reply.toString(StandardCharsets.UTF_8).startsWith("-" + DISCARDED)) {
             reply.release();
@@ -182,25 +181,26 @@ final class Exec extends RelayedCall {
     }
 
     /** Handles the reply if a cluster has redirected EXEC or a command before it. Then nothing was done. */
-    private boolean isRedirected(Redirects redirects, ByteBuf reply) {
+    private boolean isRedirected(ByteBuf reply) {
         Redirect redirect = cause.isEmpty() ? Redirect.in(reply) : Redirect.in(cause);
         if (redirect == null || !RedisProtocol.isError(reply)) {
+            client.transaction.refusals = null;
             return false;
         }
-        if (again == null && redirect.kind() != Redirect.Kind.DOWN) {
-            Node unused = redirects.learn(redirect, to.node());
-            command.answer(RespWriter::nothingOfArray);
-        } else if (!follows(redirect)) {
+        if (!follows(redirect)) {
             pending.error(DISCARDED + " " + redirect.forClient());
         }
         return true;
     }
 
     private boolean follows(@Nullable Redirect redirect) {
-        return redirect != null
-                && again != null
-                && redirects != null
-                && redirects.retry(command, redirect, to.node(), 0, again);
+        if (redirect == null || redirects == null) {
+            return false;
+        }
+        return again == null
+                ? client.transaction.letClientRetry(
+                        redirect, to.node(), () -> command.answer(RespWriter::nothingOfArray))
+                : redirects.retry(command, redirect, to.node(), 0, again);
     }
 
     @Override

@@ -34,6 +34,9 @@ final class KeyListing {
     private static final int NODE_BITS = 21;
     private static final int CURSOR_BITS = 42;
 
+    /** A cursor that names no node, so the scan begins again. */
+    private static final long RESTART_CURSOR = 1L << NODE_BITS;
+
     private final Planner planner;
 
     /** The version for which {@link #firstNumber} was worked out. */
@@ -71,11 +74,12 @@ final class KeyListing {
             }
         }
         JoinedReply reply =
-                new JoinedReply(command.pending, replies -> translated(command.client, table, index, replies[0]), 1);
+                new JoinedReply(command.pending, replies -> translated(command, table, index, replies[0]), 1);
         command.send(nodes.get(index), reply.call(0, frame, true));
     }
 
-    private ByteBuf translated(RedisClient client, RoutingTable table, int index, ByteBuf reply) {
+    private ByteBuf translated(Command command, RoutingTable table, int index, ByteBuf reply) {
+        RedisClient client = command.client;
         List<ByteBuf> elements = ValueParser.elements(reply);
         if (elements.size() != 2) {
             return reply.retainedDuplicate();
@@ -89,7 +93,9 @@ final class KeyListing {
         long next = last ? 0 : (there << NODE_BITS) | (firstNumber(table) + at);
         List<ByteBuf> keys = visible(table, table.serving().get(index), elements.get(1));
         return client.writing(out -> {
-            out.array(2).blob(Long.toUnsignedString(next)).array(keys.size());
+            out.array(2)
+                    .blob(Long.toUnsignedString(command.failedOver ? RESTART_CURSOR : next))
+                    .array(keys.size());
             keys.forEach(out::raw);
         });
     }
@@ -152,7 +158,8 @@ final class KeyListing {
                 Planner.nodesWithAllKeys(table).stream().map(command.client::to).toList();
         command.session.awaitReplies();
         List<CompletableFuture<Value>> draws = nodes.stream()
-                .map(node -> InternalCommand.send(node, "RANDOMKEY"))
+                .map(node -> InternalCommand.send(
+                        call -> command.send(node.node(), call), InternalCommand.frame("RANDOMKEY")))
                 .toList();
         CompletableFuture<?> unused = Stages.all(draws).whenComplete((done, problem) -> {
             List<Value> found = new ArrayList<>();

@@ -25,6 +25,7 @@ final class Redirects {
     /** Within this time the router learns that a node has left the cluster. */
     private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    final Scripts scripts;
     private final FleetLoop loop;
     private final ClusterFeed cluster;
 
@@ -65,7 +66,8 @@ final class Redirects {
         }
     }
 
-    Redirects(FleetLoop loop, ClusterFeed cluster) {
+    Redirects(FleetLoop loop, ClusterFeed cluster, Scripts scripts) {
+        this.scripts = scripts;
         this.loop = loop;
         this.cluster = cluster;
     }
@@ -86,8 +88,7 @@ final class Redirects {
     }
 
     /** Lets the topology be read again. Returns the node that the redirect names, if that is known. */
-    @Nullable
-    Node learn(Redirect redirect, Node from) {
+    private @Nullable Node learn(Redirect redirect, Node from) {
         Node target = redirect.namesNode() ? cluster.primaryAt(redirect.address(), from) : null;
         if (redirect.kind() == Redirect.Kind.DOWN) {
             cluster.stalled(null);

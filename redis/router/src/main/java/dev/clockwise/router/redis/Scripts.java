@@ -13,9 +13,12 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.replication.Link;
+import dev.clockwise.router.replication.LuaSource;
 import dev.clockwise.router.replication.NodeScript;
 import dev.clockwise.router.replication.ScriptCatalog;
+import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
@@ -23,14 +26,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +55,11 @@ final class Scripts implements TableWatcher {
     private final FleetLoop loop;
     private final ScriptCatalog catalog;
 
-    /** The oldest is first, and is forgotten first. */
-    private final Set<Value.Text> loaded = new LinkedHashSet<>();
+    /** The scripts by SHA. The oldest is first, and is forgotten first. */
+    private final Map<String, Value.Text> loaded = new LinkedHashMap<>();
+
+    /** The ids of the nodes that were given all these scripts. */
+    private final Set<String> upToDate = ConcurrentHashMap.newKeySet();
 
     /** The last run id of each node's server. */
     private final Map<Endpoint, String> runs = new HashMap<>();
@@ -67,6 +75,7 @@ final class Scripts implements TableWatcher {
 
     /** A router may start during a move. */
     void start() {
+        present.active().forEach(node -> upToDate.add(node.id()));
         present.joining().forEach(node -> carryUntilDone(present, node));
         present.activeOrJoining().forEach(this::connected);
     }
@@ -130,11 +139,12 @@ final class Scripts implements TableWatcher {
             return;
         }
         Value.Text script = new Value.Text(ByteBufUtil.getBytes(body));
-        if (!loaded.remove(script)) {
+        String sha = LuaSource.sha1(script.bytes());
+        if (loaded.remove(sha) == null) {
             bytes += script.bytes().length;
         }
-        loaded.add(script);
-        for (Iterator<Value.Text> oldest = loaded.iterator();
+        loaded.put(sha, script);
+        for (Iterator<Value.Text> oldest = loaded.values().iterator();
                 bytes > MOST_BYTES || loaded.size() > MOST;
                 oldest.remove()) {
             bytes -= oldest.next().bytes().length;
@@ -147,7 +157,38 @@ final class Scripts implements TableWatcher {
     }
 
     private synchronized List<Value.Text> remembered() {
-        return List.copyOf(loaded);
+        return List.copyOf(loaded.values());
+    }
+
+    /** Returns the script of an EVAL or EVALSHA, or null if it is unknown. */
+    private synchronized Value.@Nullable Text scriptOf(CommandSpec spec, ByteBuf frame) {
+        Value.Text argument =
+                (Value.Text) ValueParser.parse(ValueParser.elements(frame).get(1));
+        return spec.name().startsWith("evalsha")
+                ? loaded.get(argument.toString().toLowerCase(Locale.ROOT))
+                : argument;
+    }
+
+    /** Loads the script of an EVALSHA ahead of it, if the node may still lack it. A promoted replica serves at once. */
+    void loadAhead(NodeConnection connection, CommandSpec spec, ByteBuf frame) {
+        if (spec.isScript()
+                && spec.name().startsWith("evalsha")
+                && !upToDate.contains(connection.node().id())) {
+            Value.Text script = scriptOf(spec, frame);
+            if (script != null) {
+                CompletableFuture<?> unused = InternalCommand.send(
+                        connection, InternalCommand.bytes("SCRIPT"), InternalCommand.bytes("LOAD"), script.bytes());
+            }
+        }
+    }
+
+    /** Returns whether a command may have published before its first write was refused. A script with a shebang never starts then. */
+    boolean mayHavePublished(CommandSpec spec, ByteBuf frame) {
+        if (!spec.name().startsWith("eval")) {
+            return false;
+        }
+        Value.Text script = scriptOf(spec, frame);
+        return script == null || script.toString().matches("(?is)(?!#!).*publish.*");
     }
 
     @Override
@@ -174,6 +215,7 @@ final class Scripts implements TableWatcher {
                         || (returned.contains(node) && now.membership() != null))
                 .toList();
         present = now;
+        upToDate.removeIf(id -> now.topology().node(id).isEmpty());
         runs.keySet().retainAll(now.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
         joined.forEach(this::connected);
         joined.forEach(node -> carryUntilDone(before, node));
@@ -189,6 +231,8 @@ final class Scripts implements TableWatcher {
                     .whenComplete((done, problem) -> {
                         if (problem != null) {
                             loop.after(RETRY_NANOS, () -> carryUntilDone(before, node));
+                        } else if (isInUse(node)) {
+                            upToDate.add(node.id());
                         }
                     });
         }
@@ -197,6 +241,9 @@ final class Scripts implements TableWatcher {
     /** It fails if it should be tried again. */
     private CompletableFuture<Void> carry(RoutingTable before, Node to, boolean replicated) {
         CompletableFuture<Void> scripts = load(to, "SCRIPT", remembered());
+        if (present.isCluster() && present.isActive(to) && !before.uses(to)) {
+            return scripts; // a promoted replica has its functions, and a copy would race with FUNCTION LOAD
+        }
         if (replicated && !remembered().isEmpty()) {
             NodeConnection connection = loop.exclusive(to, RedisProtocol.CONTROL);
             scripts = CompletableFuture.allOf(

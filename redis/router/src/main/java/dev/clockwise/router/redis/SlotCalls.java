@@ -10,6 +10,7 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.command.Treatment;
 import dev.clockwise.wire.resp.Pieces;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
@@ -27,13 +28,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's calls on keys in a Redis Cluster. It follows their redirects, and keeps their order for each key. Used in the
+ * One client's calls in a Redis Cluster. It follows their redirects, and keeps their order for each key. Used in the
  * client's event loop.
  *
  * <ol>
  *   <li>After a redirect, no more of the client's requests are served until all earlier ones have their replies.
  *   <li>When nothing is in flight, the redirected calls are sent again in their order. Those of one slot go to one node.
  *   <li>A call is not sent again if a later one on one of its keys may have been carried out, unless both only read.
+ *   <li>A read is sent again behind an earlier write on one of its keys that waits for a failover.
  * </ol>
  */
 final class SlotCalls {
@@ -55,14 +57,22 @@ final class SlotCalls {
         this.redirects = redirects;
     }
 
-    /** Sends a call whose keys are in one slot. */
+    /** Sends a call whose keys are in one slot, or one node's part of a command for all nodes. */
     void send(Command command, Node node, Call call) {
+        if (isForShard(command)) {
+            client.session().awaitReplies(); // any later command could overtake it
+        }
         send(new SlotCall(command, call, ++numbered, node, null, false));
+    }
+
+    private static boolean isForShard(Command command) {
+        return command.treatment == Treatment.EVERY || command.treatment == Treatment.SCAN;
     }
 
     private void send(SlotCall attempt) {
         NodeConnection connection = client.to(attempt.node);
         inFlight++;
+        redirects.scripts.loadAhead(connection, attempt.command.spec, attempt.bytes());
         if (attempt.asking) {
             Redirects.send(connection, "ASKING");
         }
@@ -106,12 +116,15 @@ final class SlotCalls {
         protected void answered(ByteBuf reply) {
             inFlight--;
             Redirect redirect = Redirect.in(reply);
-            if (redirect == null) {
+            if (redirect == null && parkBehindWrite()) {
+                reply.release();
+            } else if (redirect == null
+                    || (redirect.isWriteRefusal() && redirects.scripts.mayHavePublished(command.spec, bytes()))) {
                 overtake();
                 finish(reply);
             } else {
                 reply.release();
-                if (!park(redirect)) {
+                if (!park(redirects.follow(trail, redirect, node))) {
                     giveUp(redirect);
                 }
             }
@@ -122,7 +135,7 @@ final class SlotCalls {
         protected void failed(Failure failure) {
             inFlight--;
             Redirect redirect = Redirect.after(failure, onlyReads());
-            if (redirect == null || !park(redirect)) {
+            if (redirect == null || !park(redirects.follow(trail, redirect, node))) {
                 if (failure.kind() == Failure.Kind.UNKNOWN) {
                     overtake();
                 }
@@ -145,8 +158,21 @@ final class SlotCalls {
             return !asking && super.isAbandoned();
         }
 
-        private boolean park(Redirect redirect) {
-            trail = redirects.follow(trail, redirect, node);
+        private boolean parkBehindWrite() {
+            if (parked.isEmpty() || !onlyReads()) {
+                return false;
+            }
+            readKeys();
+            return park(parked.stream()
+                    .filter(this::mustFollow)
+                    .map(SlotCall::trail)
+                    .filter(earlier -> earlier.last().kind() == Redirect.Kind.DOWN)
+                    .findFirst()
+                    .orElse(null));
+        }
+
+        private boolean park(Redirects.@Nullable Trail next) {
+            trail = next;
             if (trail == null || command.pending.isDropped()) {
                 return false;
             }
@@ -164,11 +190,15 @@ final class SlotCalls {
             }
             readKeys();
             for (SlotCall earlier : parked) {
-                earlier.overtaken |= earlier.slot == slot
-                        && earlier.number < number
-                        && !(earlier.onlyReads() && onlyReads())
-                        && !Collections.disjoint(earlier.keys, keys);
+                earlier.overtaken |= mustFollow(earlier);
             }
+        }
+
+        private boolean mustFollow(SlotCall earlier) {
+            return earlier.slot == slot
+                    && earlier.number < number
+                    && !(earlier.onlyReads() && onlyReads())
+                    && !Collections.disjoint(earlier.keys, keys);
         }
 
         private void readKeys() {
@@ -185,7 +215,14 @@ final class SlotCalls {
             return Objects.requireNonNull(trail);
         }
 
+        /** Returns {@link Node#NONE} if its shard has left the cluster. */
         Node owner(RoutingTable table) {
+            if (isForShard(command)) {
+                return table.active().stream()
+                        .filter(primary -> primary.points().equals(node.points()))
+                        .findFirst()
+                        .orElse(table.uses(node) ? node : Node.NONE);
+            }
             return keys.isEmpty()
                     ? planner.anyNode()
                     : Planner.ownerOf(table, keys.iterator().next().array());
@@ -224,12 +261,14 @@ final class SlotCalls {
         }
         for (SlotCall call : calls) {
             Way way = Objects.requireNonNull(ways.get(call.slot));
+            Node node = way.node() == null ? call.owner(table) : way.node();
             if (call.overtaken
+                    || node.isNone()
                     || call.command.pending.isDropped()
                     || session.loop().isClosed()) {
                 call.giveUp(call.trail().last());
             } else {
-                Node node = way.node() == null ? call.owner(table) : way.node();
+                call.command.failedOver |= !node.id().equals(call.node.id()) && !table.isActive(call.node);
                 send(new SlotCall(call.command, call.call(), call.number, node, call.trail, way.asking()));
             }
         }

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,8 @@ final class Transaction {
 
     /** About what remembering a key or a command costs beside its bytes. */
     private static final int OVERHEAD = 48;
+
+    private static final long MAX_RETRY_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     record Queued(@SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec) {
         /** Parses the command again. The caller owns the result. */
@@ -102,6 +105,11 @@ final class Transaction {
 
     /** The connections that are being opened for the EXEC of a split transaction. */
     private final Map<Node, NodeConnection> opening = new LinkedHashMap<>();
+
+    /** A cluster's refusals of this client's watched transactions since its last EXEC that ran. */
+    Redirects.@Nullable Trail refusals;
+
+    private long refusedAt;
 
     Transaction(RedisClient client, Planner planner, CommandExecutor executor, boolean maySplit) {
         this.maySplit = maySplit;
@@ -194,33 +202,49 @@ final class Transaction {
         Call call = new RelayedCall(command.pending, command.request.frame().retainedDuplicate(), false) {
             @Override
             protected void answered(ByteBuf reply) {
-                super.answered(executor.redirects == null ? reply : watched(executor.redirects, to, reply));
+                if (skipWatch(command, Redirect.in(reply), to)) {
+                    reply.release();
+                } else {
+                    super.answered(reply);
+                }
             }
 
             @Override
             protected void failed(Failure failure) {
                 to.abort(); // EXEC must not be done without it
-                super.failed(failure);
+                if (!skipWatch(command, Redirect.after(failure, true), to)) {
+                    super.failed(failure);
+                }
             }
         };
         client.session().send(to, call.countedAs(CommandKind.KEYLESS));
     }
 
-    /** A WATCH that a cluster redirects counts as touched, so the client tries its transaction again. */
-    private ByteBuf watched(Redirects redirects, NodeConnection to, ByteBuf reply) {
-        Redirect redirect = Redirect.in(reply);
-        if (redirect == null) {
-            return reply;
+    /** A WATCH that a cluster has not carried out counts as touched. Returns false if the client must get the error. */
+    private boolean skipWatch(Command command, @Nullable Redirect redirect, NodeConnection to) {
+        if (redirect == null || executor.redirects == null) {
+            return false;
         }
-        Node unused = redirects.learn(redirect, to.node());
         moved = true;
         node = null;
         unpin();
-        if (redirect.kind() == Redirect.Kind.DOWN) {
-            return reply;
+        return letClientRetry(redirect, to.node(), () -> command.answer("OK"));
+    }
+
+    /**
+     * Only the client can repeat a watched transaction. Schedules the reply that makes it do so, or returns false if its
+     * consecutive attempts have used up the wait for a failover.
+     */
+    boolean letClientRetry(Redirect redirect, Node from, Runnable reply) {
+        FleetLoop loop = client.session().loop();
+        boolean consecutive =
+                redirect.kind() == Redirect.Kind.DOWN && loop.nanoTime() - refusedAt < MAX_RETRY_GAP_NANOS;
+        refusedAt = loop.nanoTime();
+        refusals = Objects.requireNonNull(executor.redirects).follow(consecutive ? refusals : null, redirect, from);
+        if (refusals != null) {
+            loop.after(refusals.pauseNanos(), reply);
         }
-        reply.release();
-        return client.writing(out -> out.simple("OK"));
+        return refusals != null;
     }
 
     /** A command between MULTI and EXEC. */
@@ -407,6 +431,10 @@ final class Transaction {
         reset();
         client.session().memory().count(); // from here on the connection holds the commands
         client.session().awaitReplies();
+        for (int i = 0; executor.redirects != null && i < commands.size(); i++) {
+            Queued each = commands.get(i);
+            executor.redirects.scripts.loadAhead(to, each.spec(), Unpooled.wrappedBuffer(each.frame()));
+        }
         Redirects.ask(last, table, to);
         exec.sendBehind(commands);
     }

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /** Loads the Lua resources of this package. Stateless. */
-final class LuaSource {
+public final class LuaSource {
     private LuaSource() {}
 
     /** Returns a resource without its comment lines and indentation, because {@code EVAL} sends the whole text. */
@@ -23,7 +23,7 @@ final class LuaSource {
     }
 
     /** Returns the name by which a server caches a script. */
-    static String sha1(byte[] script) {
+    public static String sha1(byte[] script) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(script));
         } catch (NoSuchAlgorithmException e) {

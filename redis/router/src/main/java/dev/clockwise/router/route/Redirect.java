@@ -4,6 +4,7 @@ import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.RedisProtocol;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,15 @@ import org.jspecify.annotations.Nullable;
 public record Redirect(Kind kind, String error) {
 
     private static final int LONGEST = 400;
+
+    private static final Pattern UNAVAILABLE = Pattern.compile(
+            "CLUSTERDOWN (The cluster is down( and only accepts read commands)?|Hash slot not served)"
+                    + "|LOADING \\w+ is loading the dataset in memory|MASTERDOWN Link with MASTER is down.*(no'|script)\\.");
+
+    /** A server raises these before a command runs, or at the first write of a script. */
+    private static final Pattern WRITE_REFUSED =
+            Pattern.compile("(READONLY (You can't write against|Can not run script)|NOREPLICAS Not enough good replicas"
+                    + "|ERR (Script attempted to|Can not) execute a write command .*cluster is down and readonly).*");
 
     /** What the next attempt should do. */
     public enum Kind {
@@ -43,9 +53,11 @@ public record Redirect(Kind kind, String error) {
                 || error.equals("UNBLOCKED the stream key no longer exists")
                 || error.startsWith("UNBLOCKED force unblock from blocking operation")) {
             kind = Kind.AGAIN;
-        } else if (error.matches(
-                "CLUSTERDOWN (The cluster is down|Hash slot not served)|LOADING \\w+ is loading the dataset in memory")) {
+        } else if (UNAVAILABLE.matcher(error).matches()
+                || WRITE_REFUSED.matcher(error).matches()) {
             kind = Kind.DOWN;
+        } else if (error.startsWith("EXECABORT Transaction discarded because of: ")) {
+            return in(error.substring(error.indexOf(':') + 2));
         } else {
             return null;
         }
@@ -65,6 +77,11 @@ public record Redirect(Kind kind, String error) {
     /** Whether the node knows no owner of the slot. So it answers after it has left the cluster. */
     public boolean isUnserved() {
         return error.equals("CLUSTERDOWN Hash slot not served");
+    }
+
+    /** Returns whether the node refuses only writes. A script may have run up to its first write. */
+    public boolean isWriteRefusal() {
+        return WRITE_REFUSED.matcher(error).matches();
     }
 
     /** Whether it names the node for the next attempt. */

@@ -140,6 +140,70 @@ class ClusterFailoverTest {
     }
 
     @Test
+    void writesWaitWhileTheClusterOnlyAcceptsReads() throws Exception {
+        LocalRedis other = cluster.primaries().get(2);
+        assertThat(ask(other, "CONFIG SET cluster-allow-reads-when-down yes")).isEqualTo("+OK\r\n");
+        try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
+                FailoverTraffic traffic = new FailoverTraffic(fleet)) {
+            traffic.repeat("APPEND a x;STRLEN a", ":% :%");
+            traffic.repeat("EVAL \"return redis.call('incr',KEYS[1])\" 1 {a}script", ":%");
+            traffic.repeat("KEYS b", "*0");
+            traffic.awaitProgress();
+            primary.close();
+            until(() -> fleet.owner("b").endsWith(":" + replica.port()));
+            traffic.awaitProgress();
+        }
+        assertThat(ask(other, "INFO errorstats")).contains("CLUSTERDOWN");
+    }
+
+    @Test
+    void aLastingRefusalReachesTheClientAndRepeatsNoMessage() throws Exception {
+        assertThat(ask(primary, "CONFIG SET min-replicas-to-write 2")).isEqualTo("+OK\r\n");
+        try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=1s", null);
+                TestClient client = fleet.talk()) {
+            client.send("INCR b\r\nGET b\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(read(client)).startsWith("-NOREPLICAS");
+            assertThat(read(client)).isEqualTo("$-1\r\n");
+            until(() -> {
+                client.send("WATCH b\r\nMULTI\r\nINCR b\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
+                return (read(client) + read(client) + read(client) + read(client)).contains("NOREPLICAS");
+            });
+
+            for (String call : new String[] {"call", "pcall"}) {
+                client.send("EVAL", "redis.call('PUBLISH','b',1) return redis." + call + "('incr','b')", "1", "b");
+                assertThat(read(client)).startsWith("-NOREPLICAS");
+            }
+            assertThat(number(primary, "INFO commandstats", "cmdstat_publish:calls="))
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aShardSubscriberIsClosedWhenItsSlotMovesDespiteWait() throws Exception {
+        try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
+                TestClient subscriber = fleet.talk()) {
+            assertThat(subscriber.ask("SSUBSCRIBE b")).endsWith(":1\r\n");
+            new Slots("b", primary, cluster.primaries().get(1)).move();
+            assertThat(subscriber.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void aTakeoverIsFollowedWithoutTheOldPrimarysConfirmation() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            ask(cluster.primaries().get(i), "CONFIG SET cluster-node-timeout 600000");
+            ask(cluster.replicas().get(i), "CONFIG SET cluster-node-timeout 600000");
+        }
+        try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
+                TestClient client = fleet.talk()) {
+            signal("STOP");
+            assertThat(ask(replica, "CLUSTER FAILOVER TAKEOVER")).isEqualTo("+OK\r\n");
+            until(() -> fleet.owner("b").endsWith(":" + replica.port()));
+            assertThat(client.ask("INCR b")).isEqualTo(":1\r\n");
+        }
+    }
+
+    @Test
     void aFrozenPrimaryIsNotBelievedWhenItWakes() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
                 TestClient client = fleet.talk();
