@@ -21,7 +21,8 @@ final class BaselineRelease {
                 .start();
         List<String> output = build.inputReader(UTF_8).lines().toList();
         assertThat(build.waitFor()).as("exit code of the build: %s", output).isZero();
-        String lastLine = output.get(output.size() - 1);
+        String lastLine =
+                output.get(output.size() - 1).replace("\u001b[0m", ""); // Maven ends its output with a colour reset
         assumeFalse(lastLine.startsWith("skipped: "), lastLine);
         Path jar = Path.of(lastLine, "clockwise.jar");
         return Program.java(jar.toString(), Clockwise.class);

@@ -6,8 +6,10 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.Nodes;
 import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.cluster.ClusterIdentity;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.cluster.EndpointType;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.text.Wording;
@@ -55,6 +57,7 @@ public final class Cluster {
     private List<ClusterMember> members = List.of();
     private List<String> formerMembers = List.of();
     private String clientName = "";
+    private EndpointType endpointType = EndpointType.IP;
 
     private Cluster(ClusterAddress address, UnaryOperator<NodeOptions> options, MoverClock clock) {
         this.address = address;
@@ -108,7 +111,7 @@ public final class Cluster {
         Map<String, ClusterView> answers = new HashMap<>();
         Map<String, String> silent = new TreeMap<>();
         if (members.isEmpty()) {
-            members = firstView(answers, silent).members();
+            members = firstView(silent).members();
         }
         askViews(named, answers, silent);
         // The second round reaches the members that only the first one has told of.
@@ -145,17 +148,21 @@ public final class Cluster {
 
     private static boolean isWorthAsking(ClusterMember member) {
         return (member.isPrimary() || member.isReplica())
-                && member.port() > 0
+                && member.hasAddress()
                 && !(member.hasFailed() && member.slots().isEmpty());
     }
 
-    private ClusterView firstView(Map<String, ClusterView> answers, Map<String, String> silent) {
-        for (String seed :
-                Stream.concat(address.seeds().stream(), formerMembers.stream()).toList()) {
-            askViews(List.of(seed), answers, silent);
-            ClusterView view = answers.get(seed);
-            if (view != null && view.members().stream().anyMatch(member -> member.slotCount() > 0)) {
-                return view;
+    /** Chooses the cluster and its endpoint type as a router does. */
+    private ClusterView firstView(Map<String, String> silent) {
+        for (List<String> servers : List.of(address.seeds(), formerMembers)) {
+            Map<String, ClusterView> views = new LinkedHashMap<>();
+            askViews(servers, views, silent);
+            views.values().removeIf(view -> view.owners().isEmpty());
+            if (!views.isEmpty()) {
+                String server = ClusterIdentity.elect(address, views);
+                endpointType =
+                        EndpointType.of(attempt(server, words("CLUSTER SLOTS")), NodeAddress.of(address.node(server)));
+                return address.parseView(server, ask(server, "CLUSTER NODES").toString(), endpointType);
             }
         }
         throw new MoveException(address + " cannot be read: "
@@ -177,7 +184,7 @@ public final class Cluster {
             try {
                 String text = checked(server, "CLUSTER NODES", await(server, reply, REPLY_SECONDS))
                         .toString();
-                answers.put(server, ClusterView.parse(text, NodeAddress.of(address.node(server))));
+                answers.put(server, address.parseView(server, text, endpointType));
             } catch (MoveException | IllegalArgumentException e) {
                 silent.put(server, String.valueOf(e.getMessage()));
             }

@@ -31,13 +31,13 @@ public final class ClusterIdentity {
     ClusterIdentity() {}
 
     /**
-     * Returns the newest view of the cluster that most seeds belong to. A seed that has not answered counts for a cluster that
+     * Returns the seed with the newest view of the cluster that most seeds belong to. A seed that has not answered counts for a cluster that
      * lists its address.
      *
      * @param views the view of each seed that knows an owner of slots; at least one
      * @throws StoreException if two clusters have equally many seeds
      */
-    public static ClusterView elect(ClusterAddress address, Map<String, ClusterView> views) {
+    public static String elect(ClusterAddress address, Map<String, ClusterView> views) {
         ToLongFunction<ClusterView> votes = candidate -> address.seeds().stream()
                 .filter(seed -> {
                     ClusterView view = views.get(seed);
@@ -46,8 +46,10 @@ public final class ClusterIdentity {
                             : candidate.isSameClusterAs(view) && view.isSameClusterAs(candidate);
                 })
                 .count();
-        ClusterView best =
-                Collections.max(views.values(), Comparator.comparingLong(votes).thenComparingLong(ClusterView::epoch));
+        Map.Entry<String, ClusterView> winner = Collections.max(
+                views.entrySet(),
+                Map.Entry.comparingByValue(Comparator.comparingLong(votes).thenComparingLong(ClusterView::epoch)));
+        ClusterView best = winner.getValue();
         for (ClusterView other : views.values()) {
             if (!best.isSameClusterAs(other) && votes.applyAsLong(other) == votes.applyAsLong(best)) {
                 throw new StoreException(
@@ -56,7 +58,7 @@ public final class ClusterIdentity {
                                 + " belong to different clusters: name the servers of one cluster");
             }
         }
-        return best;
+        return winner.getKey();
     }
 
     private static boolean hasServer(ClusterView view, String server) {

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -145,7 +146,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         if (views.isEmpty()) {
             throw new StoreException(address.toString(), "the cluster cannot be read: " + Wording.list(problems, 3));
         }
-        ClusterView elected = ClusterIdentity.elect(address, views);
+        ClusterView elected = Objects.requireNonNull(views.get(ClusterIdentity.elect(address, views)));
         views.forEach((seed, view) -> recordSeed(seed, view, elected));
         identity.recordAdopted(elected);
         return elected;

@@ -17,7 +17,7 @@ public enum RedisProtocol {
     RESP2,
     /** Version 3 of RESP. */
     RESP3,
-    /** Version 2 with a login only. It reaches a node that is busy or fenced, so it must never carry a command on keys. */
+    /** Version 2 with a login only. It reaches a node that is busy or fenced, so it must never read or change a key. */
     CONTROL;
 
     /** The first word of the message that stands for a dropped one. The second is the beginning of that one. */

@@ -65,11 +65,17 @@ final class WriteProbe {
 
     private void probe(Node node) {
         Endpoint endpoint = Endpoint.of(node);
-        NodeConnection connection = connections.compute(
-                endpoint,
-                (same, open) -> open == null || open.isClosed() ? loop.exclusive(node, RedisProtocol.CONTROL) : open);
+        NodeConnection open = connections.get(endpoint);
+        NodeConnection connection =
+                open == null || open.isClosed() ? loop.exclusive(node, RedisProtocol.CONTROL) : open;
+        connections.put(endpoint, connection);
         if (connection.pending() > 0) {
             return;
+        }
+        // A move would take an unnamed connection for a client that bypasses the routers. A busy node refuses the name.
+        if (connection != open || faults.containsKey(endpoint)) {
+            CompletableFuture<?> unused = InternalCommand.send(
+                    connection, "CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
         }
         String key = KEY_PREFIX
                 + (loop.cluster() == null

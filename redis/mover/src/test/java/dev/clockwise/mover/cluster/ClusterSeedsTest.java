@@ -1,0 +1,39 @@
+package dev.clockwise.mover.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.testkit.RedisServer;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The mover must choose the same cluster and endpoints as the routers. */
+@Tag("long")
+class ClusterSeedsTest {
+
+    @Test
+    void moverReadsTheClusterOfMostSeedsAtItsPreferredEndpoints() throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        try (LocalCluster other = LocalCluster.start(1, 0);
+                LocalCluster own = LocalCluster.start(
+                        2,
+                        0,
+                        "--cluster-announce-hostname",
+                        "localhost",
+                        "--cluster-preferred-endpoint-type",
+                        "hostname")) {
+            String name = own.name().replace("cluster://", other.name() + ",");
+            List<String> owners = Cluster.visit(
+                    name,
+                    UnaryOperator.identity(),
+                    cluster -> cluster.readSettled(List.of()).owners());
+            assertThat(owners)
+                    .containsExactlyInAnyOrderElementsOf(own.primaries().stream()
+                            .map(primary -> "localhost:" + primary.port())
+                            .toList());
+        }
+    }
+}
