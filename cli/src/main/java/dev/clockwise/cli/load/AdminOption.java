@@ -54,7 +54,7 @@ public final class AdminOption {
     @Option(names = "--cluster", paramLabel = "NAME", description = "Which cluster, if the routers serve several.")
     private @Nullable String cluster;
 
-    private @Nullable List<String> measured;
+    private @Nullable List<String> loadUrls;
 
     /** Whether a router was named. */
     public boolean isGiven() {
@@ -73,17 +73,17 @@ public final class AdminOption {
 
     /** Returns the load at each router of one topology, in the same order each time. */
     public List<RouterLoad> ask() {
-        if (measured == null) {
-            measured = urls();
+        if (loadUrls == null) {
+            loadUrls = urls();
             if (admins == null && LocalUp.findAdmins().size() > 1) {
-                if (!measured.contains(LOCAL)) {
-                    throw new Fault("local routers serve different topologies (" + Wording.list(measured, 5)
+                if (!loadUrls.contains(LOCAL)) {
+                    throw new Fault("local routers serve different topologies (" + Wording.list(loadUrls, 5)
                             + "): name one with --admin");
                 }
-                measured = List.of(LOCAL);
+                loadUrls = List.of(LOCAL);
             }
         }
-        return measured.stream()
+        return loadUrls.stream()
                 .map(admin -> get(admin, "/hot?limit=100", (answer, body) -> readLoad(admin, answer)))
                 .toList();
     }

@@ -101,12 +101,12 @@ public final class TopologyName {
             }
         }
         try (TopologySource source = isCluster() ? ClusterSource.open(text) : TopologySource.open(text)) {
-            return isCluster() ? withoutAddresses(source.current()) : source.current();
+            return isCluster() ? forReports(source.current()) : source.current();
         }
     }
 
     /** The id of a cluster's node says where it is. Its address only adds the login, which no report or file may have. */
-    private static Revision withoutAddresses(Revision revision) {
+    private static Revision forReports(Revision revision) {
         Topology read = revision.topology();
         List<Node> nodes = new ArrayList<>();
         Set<Position> unassigned = IntStream.range(0, ClusterView.SLOTS)

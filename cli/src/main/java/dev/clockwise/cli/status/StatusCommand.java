@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
             "  clockwise status --watch",
             "  clockwise status --admin https://router-1:7070,https://router-2:7070",
             "",
-            "Exit code 0 if all is healthy; 1 if a router reports a problem; 2 if a router could not be asked. See docs/admin.md."
+            "Exit code 0 if all is healthy; 1 if a router reports a problem; 2 if a router could not be asked. See docs/health.md."
         })
 public final class StatusCommand implements Callable<Integer> {
 

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.cluster.EndpointType;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ final class KeySender {
     private final ClusterMember source;
     private final ClusterMember target;
     private final KeySizeLimit limit;
+    private final String host;
     private final long timeoutMillis;
 
     /** The ports to try, in order. Only one remains once the target has replied. */
@@ -38,6 +41,14 @@ final class KeySender {
                 cluster.setting(source.server(), "cluster-node-timeout").orElse("15000");
         timeoutMillis = Math.min(MAX_TIMEOUT_MILLIS, Long.parseLong(nodeTimeout) / 2);
         ports = candidatePorts();
+        // A node that has restarted at a new IP address may still report its old one, so the source's view decides.
+        ClusterView view = cluster.address()
+                .parseView(
+                        source.server(),
+                        cluster.ask(source.server(), "CLUSTER NODES").toString(),
+                        EndpointType.IP);
+        host = cluster.peerHost(
+                view.withId(target.id()).filter(ClusterMember::hasAddress).orElse(target));
     }
 
     /**
@@ -71,7 +82,7 @@ final class KeySender {
                 if (reply.toString().contains("MOVED ")) {
                     probed = true;
                 } else {
-                    check(reply, key);
+                    check(reply, key, false);
                 }
             }
         }
@@ -94,19 +105,22 @@ final class KeySender {
     private void sendBatch(Database database, List<SizedKey> keys) {
         // A command that waits at a stopped source may run after its failover. Without REPLACE it overwrites nothing.
         Value reply = migrate(database, keys, "");
-        check(reply.toString().contains("BUSYKEY") ? migrate(database, keys, " REPLACE") : reply, keys.get(0));
+        check(reply.toString().contains("BUSYKEY") ? migrate(database, keys, " REPLACE") : reply, keys.get(0), true);
     }
 
-    private void check(Value reply, SizedKey key) {
+    private void check(Value reply, SizedKey key, boolean slotIsOpen) {
         if (reply.toString().matches("(?s)IOERR.*|.*Protocol error.*")) {
-            String failure = "MIGRATE from " + source.server() + " to " + host() + ":" + ports.get(0) + " fails ("
-                    + reply + "): ";
+            String failure =
+                    "MIGRATE from " + source.server() + " to " + host + ":" + ports.get(0) + " fails (" + reply + "): ";
             // Throws a retryable failure if the target is down, so that the key is not blamed for that.
             cluster.ask(target.server(), "CLUSTER INFO");
-            throw isLarge(key)
-                    ? new MoveException(failure + limit.describe(key.name().toString(), key.bytes()))
-                    : MoveException.retryable(
-                            failure + "the source must reach that port, with TLS if tls-cluster is set");
+            if (!isLarge(key)) {
+                throw MoveException.retryable(
+                        failure + "the source must reach that port, with TLS if tls-cluster is set");
+            }
+            // If the limit is unknown, the network may be at fault, and giving up would leave the slot open.
+            String tooLarge = failure + limit.describe(key.name().toString(), key.bytes());
+            throw slotIsOpen && !limit.known() ? MoveException.retryable(tooLarge) : new MoveException(tooLarge);
         }
         Cluster.checked(source.server(), "MIGRATE to " + target.server(), reply);
     }
@@ -127,8 +141,8 @@ final class KeySender {
 
     private List<byte[]> command(String port, Database database, List<SizedKey> keys, String option) {
         // The word between the two spaces is the empty key, which stands for KEYS.
-        List<byte[]> command = new ArrayList<>(Cluster.words(
-                "MIGRATE " + host() + " " + port + "  " + database.index() + " " + timeoutMillis + option));
+        List<byte[]> command = new ArrayList<>(
+                Cluster.words("MIGRATE " + host + " " + port + "  " + database.index() + " " + timeoutMillis + option));
         NodeAddress address = NodeAddress.of(cluster.address().node(target.server()));
         if (address.password() != null) {
             Stream.of("AUTH2", Objects.requireNonNullElse(address.user(), "default"), address.password())
@@ -137,9 +151,5 @@ final class KeySender {
         command.addAll(Cluster.words("KEYS"));
         keys.forEach(key -> command.add(Cluster.bytes(key.name())));
         return command;
-    }
-
-    private String host() {
-        return cluster.peerHost(target);
     }
 }

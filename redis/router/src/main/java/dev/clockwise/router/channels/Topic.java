@@ -252,7 +252,9 @@ final class Topic {
 
     /** The node does not serve the slot of this shard channel now. Returns whether it should be placed again. */
     boolean redirected(SubscriberConnection feed, Place place, Redirect redirect) {
-        long limit = !redirect.namesNode() ? hub.failoverRetries() : listeners.isEmpty() ? MOST_REDIRECTS : 0;
+        // Existing subscribers do not follow a slot to another shard, because they may have missed messages.
+        long maxMoves = listeners.isEmpty() ? MOST_REDIRECTS : 0;
+        long limit = redirect.namesNode() ? maxMoves : hub.failoverRetries();
         if (++redirects > limit || !places.remove(feed, place)) {
             return false;
         }

@@ -43,7 +43,7 @@ public final class ClusterIdentity {
                     ClusterView view = views.get(seed);
                     return view == null
                             ? hasServer(candidate, seed)
-                            : candidate.isSameClusterAs(view) && view.isSameClusterAs(candidate);
+                            : candidate.isContinuedBy(view) && view.isContinuedBy(candidate);
                 })
                 .count();
         Map.Entry<String, ClusterView> winner = Collections.max(
@@ -51,7 +51,7 @@ public final class ClusterIdentity {
                 Map.Entry.comparingByValue(Comparator.comparingLong(votes).thenComparingLong(ClusterView::epoch)));
         ClusterView best = winner.getValue();
         for (ClusterView other : views.values()) {
-            if (!best.isSameClusterAs(other) && votes.applyAsLong(other) == votes.applyAsLong(best)) {
+            if (!best.isContinuedBy(other) && votes.applyAsLong(other) == votes.applyAsLong(best)) {
                 throw new StoreException(
                         address.toString(),
                         best.self().server() + " and " + other.self().server()
@@ -67,13 +67,18 @@ public final class ClusterIdentity {
 
     /** Records a seed's answer. Returns true if the seed has just turned out to belong to another cluster. */
     boolean recordSeed(String seed, ClusterView view, ClusterView current) {
-        if (current.isSameClusterAs(view)) {
+        if (current.isContinuedBy(view)) {
             memberSeeds.put(seed, view.self().id());
         } else if (!view.owners().isEmpty()) {
             return foreignSeeds.put(seed, view.self().id()) == null;
         }
         foreignSeeds.remove(seed);
         return false;
+    }
+
+    /** Records that a server has not answered. */
+    void recordSilent(String server) {
+        foreignSeeds.remove(server);
     }
 
     /** Records that the cluster has answered with this view. Seeds that are outside of it now have left it. */

@@ -212,6 +212,8 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
                         readEndpointType || isFallbackSeed ? null : state.view().endpointType())
                 .thenAccept(view -> consider(server, view))
                 .exceptionally(problem -> {
+                    identity.recordSilent(server);
+                    foreignSeeds = identity.foreignSeeds();
                     reportIfStale(ClusterPoller.why(server, problem) + "; check the nodes and the network");
                     return null;
                 });
@@ -219,16 +221,9 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
 
     private void reportIfStale(String reason) {
         if (isStale() && !closed.get()) {
-            feed.fail(new StoreException(
-                    name(),
-                    "no node reports the cluster: "
-                            + (foreignSeeds.isEmpty() ? reason : foreignReason(foreignSeeds.get(0)))));
+            feed.fail(new StoreException(name(), "no node reports the cluster: " + reason));
             feed.tell();
         }
-    }
-
-    private static String foreignReason(String server) {
-        return server + " belongs to another cluster; to serve that one, restart the router";
     }
 
     private void consider(String server, ClusterView view) {
@@ -237,7 +232,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         }
         if (view.owners().isEmpty()) {
             reportIfStale(server + " knows no node with slots; start the other nodes, or create the cluster");
-        } else if (state.view().isSameClusterAs(view)) {
+        } else if (state.view().isContinuedBy(view)) {
             if ((state.members().contains(server) || areMembersSilent()) && (!state.isNewerThan(view) || isStale())) {
                 adoptUnlessDisputed(view);
             }
@@ -250,7 +245,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
             foreignSeeds = List.of();
             adopt(view);
         } else {
-            reportIfStale(foreignReason(server));
+            reportIfStale(server + " belongs to another cluster; to serve that one, restart the router");
         }
     }
 

@@ -116,17 +116,25 @@ public record ClusterView(
     }
 
     /**
-     * Returns whether another view lists most of the owners in this one, by node id. One shared id proves nothing, because a
-     * node keeps its id when it leaves for another cluster.
+     * Returns whether another view can follow this one in the same cluster: it lists most of the live owners by node id, or has
+     * only forgotten some. One shared id proves nothing, because a node keeps its id when it leaves for another cluster.
      */
-    boolean isSameClusterAs(ClusterView other) {
+    boolean isContinuedBy(ClusterView other) {
         Set<String> ids = other.members.stream().map(ClusterMember::id).collect(Collectors.toSet());
+        List<ClusterMember> live = owners().stream()
+                .filter(owner -> owner.hasAddress() && !owner.isSuspected())
+                .toList();
+        List<ClusterMember> voters = live.isEmpty() ? owners() : live;
+        boolean listsMost =
+                2 * voters.stream().filter(owner -> ids.contains(owner.id())).count() > voters.size();
         return !other.owners().isEmpty()
-                && 2
-                                * owners().stream()
-                                        .filter(owner -> ids.contains(owner.id()))
-                                        .count()
-                        > owners().size();
+                && (listsMost || other.owners().stream().allMatch(this::hasSameSlotsAt));
+    }
+
+    private boolean hasSameSlotsAt(ClusterMember owner) {
+        return withId(owner.id())
+                .filter(known -> known.slots().equals(owner.slots()))
+                .isPresent();
     }
 
     /** The highest config epoch. It rises with each failover. */

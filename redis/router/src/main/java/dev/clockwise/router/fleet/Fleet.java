@@ -6,7 +6,6 @@ import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.DoubtfulConnections;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
@@ -130,23 +129,7 @@ public final class Fleet implements AutoCloseable {
                 greeting.accept(handshake, tableOf(handshake));
             });
         }
-        return handshake -> {
-            if (feed.isReplaced(Node.of(handshake.address().toString()))) {
-                handshake.refuse(ClusterFeed.REPLACED);
-            } else {
-                // A node of another cluster may have taken over the address, and would accept writes.
-                CompletableFuture<?> unused = InternalCommand.send(
-                                handshake::send, InternalCommand.frame("CLUSTER", "MYID"))
-                        .whenComplete((id, problem) -> {
-                            if (problem == null
-                                    ? !feed.hasNodeId(id.toString())
-                                    : InternalCommand.Failed.of(problem).error().contains("cluster support disabled")) {
-                                handshake.refuse("the server at its address has no node id of this cluster");
-                            }
-                        });
-                Handshake.Step.NONE.run(handshake);
-            }
-        };
+        return new ClusterHandshake(feed);
     }
 
     /** A connection to a new node is opened before the table that has the node is published. */

@@ -291,7 +291,7 @@ public final class FleetLoop {
         return loop.ticker().nanoTime();
     }
 
-    /** Runs a task in this loop after a delay, and logs what it throws. A periodic task schedules its next run first. */
+    /** Runs a task in this loop after a delay, and logs what it throws. */
     public void after(long nanos, Runnable task) {
         Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), nanos, TimeUnit.NANOSECONDS);
     }

@@ -78,7 +78,7 @@ final class SentinelGroup {
     private long holds;
 
     private long askedAt;
-    private int dissents;
+    private int outvotedRounds;
     private int mostSentinels;
     private boolean warned;
 
@@ -208,7 +208,7 @@ final class SentinelGroup {
             if (!stopIfUnused()) {
                 pollLater();
                 if (primary != null) {
-                    countDissent(askAll());
+                    tallyRound(askAll());
                 }
             }
         });
@@ -277,22 +277,27 @@ final class SentinelGroup {
         adopt(answer.primary());
     }
 
-    private void countDissent(List<CompletableFuture<SentinelAnswer>> answers) {
+    private void tallyRound(List<CompletableFuture<SentinelAnswer>> answers) {
         CompletableFuture<?> unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, problem) -> {
                     List<SentinelAnswer> received = received(answers);
                     noteDisagreement(received, DISAGREEMENT_ROUNDS);
-                    Optional<SentinelAnswer> dissent = majority(received)
-                            .filter(best -> followed != null
-                                    && !(best.agreesWith(followed)
-                                            && received.stream()
-                                                    .anyMatch(answer -> answer.agreesWith(best)
-                                                            && answer.primary().equals(primary))));
-                    dissents = dissent.isPresent() ? dissents + 1 : 0;
-                    if (dissents >= RESET_ROUNDS) {
-                        follow(dissent.orElseThrow());
+                    Optional<SentinelAnswer> rival =
+                            majority(received).filter(best -> followed != null && !isFollowed(best, received));
+                    outvotedRounds = rival.isPresent() ? outvotedRounds + 1 : 0;
+                    if (outvotedRounds >= RESET_ROUNDS) {
+                        follow(rival.orElseThrow());
                     }
                 });
+    }
+
+    /** Returns whether the router has the epoch and the primary of this answer, in any Sentinel's spelling. */
+    private boolean isFollowed(SentinelAnswer answer, List<SentinelAnswer> all) {
+        return followed != null
+                && answer.agreesWith(followed)
+                && all.stream()
+                        .anyMatch(other ->
+                                other.agreesWith(answer) && other.primary().equals(primary));
     }
 
     /** Reports Sentinels that have differed from each other, or from the router, for this many rounds. */

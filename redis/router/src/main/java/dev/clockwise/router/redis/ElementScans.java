@@ -26,6 +26,9 @@ final class ElementScans {
     private static final int MARK_MASK = (1 << MARK_BITS) - 1;
     private static final int CURSOR_ARGUMENT = 2;
 
+    /** A cursor without a node's mark, so the scan begins again. */
+    private static final long RESTART_CURSOR = 1L << MARK_BITS;
+
     private ElementScans() {}
 
     /** Sends the only part of a plan. */
@@ -67,7 +70,7 @@ final class ElementScans {
         if (there >>> (Long.SIZE - 1 - MARK_BITS) != 0) {
             return KeyListing.cursorTooLarge(client, there);
         }
-        String marked = Long.toString(restart ? 1L << MARK_BITS : (there << MARK_BITS) | mark(node));
+        String marked = Long.toString(restart ? RESTART_CURSOR : (there << MARK_BITS) | mark(node));
         return client.writing(out -> out.array(2).blob(marked).raw(page.get(1)));
     }
 

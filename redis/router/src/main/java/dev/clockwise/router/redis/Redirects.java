@@ -72,6 +72,10 @@ final class Redirects {
         this.cluster = cluster;
     }
 
+    boolean waitsForFailover() {
+        return !cluster.failoverWait().isZero();
+    }
+
     /** The trail with one more redirect, which {@code from} has given. Null if the call has waited long enough. */
     @Nullable
     Trail follow(@Nullable Trail before, Redirect redirect, Node from) {

@@ -59,8 +59,8 @@ final class SlotCalls {
 
     /** Sends a call whose keys are in one slot, or one node's part of a command for all nodes. */
     void send(Command command, Node node, Call call) {
-        if (isForShard(command)) {
-            client.session().awaitReplies(); // any later command could overtake it
+        if (isForShard(command) && redirects.waitsForFailover()) {
+            client.session().awaitReplies(); // any later command could overtake its retry
         }
         send(new SlotCall(command, call, ++numbered, node, null, false));
     }

@@ -135,6 +135,51 @@ class ClusterDiscoveryTest {
     }
 
     @Test
+    void survivorIsFollowedAfterHalfOfTheOwnersAreForgotten() throws Exception {
+        LocalCluster cluster = cluster(2, 0);
+        TestFleet router = router(cluster.name());
+        LocalRedis survivor = cluster.primaries().get(1);
+        String lostId =
+                ask(cluster.primaries().get(0), "CLUSTER MYID").lines().toList().get(1);
+        cluster.primaries().get(0).close();
+        ask(survivor, "CLUSTER FORGET " + lostId);
+        until(() -> router.router().fleet().table().active().size() == 1
+                || router.router().fleet().storeAway() != null);
+        assertThat(router.router().fleet().storeAway()).isNull();
+    }
+
+    @Test
+    void foreignNodeThatIsLoadingGetsNoConnection() throws Exception {
+        LocalCluster cluster = cluster(3, 0);
+        TestClient client = resources.add(router(cluster.name()).talk());
+        String[] options = {
+            "--cluster-enabled",
+            "yes",
+            "--dir",
+            folder.toString(),
+            "--rdbcompression",
+            "no",
+            "--key-load-delay",
+            "30000",
+            "--loading-process-events-interval-bytes",
+            "1024"
+        };
+        try (LocalRedis earlier = LocalRedis.start(options)) {
+            takeAllSlots(earlier);
+            for (int i = 0; i < 100; i++) {
+                ask(earlier, "SETRANGE k" + i + " 2000 x");
+            }
+            ask(earlier, "SAVE");
+        }
+        signal("STOP", cluster.primaries().subList(1, 3));
+        cluster.primaries().get(0).close();
+        LocalRedis foreign =
+                resources.add(LocalRedis.start(cluster.primaries().get(0).port(), options));
+        until(() -> client.ask("SET b 1").matches("(?s)\\+OK.*|.*node id.*"));
+        assertThat(ask(foreign, "DBSIZE")).isEqualTo(":100\r\n");
+    }
+
+    @Test
     void clusterRebuiltInPlaceIsAdoptedWithAWarning() throws Exception {
         LocalCluster cluster = cluster(1, 0);
         TestClient client = resources.add(router(cluster.name()).talk());
@@ -147,13 +192,19 @@ class ClusterDiscoveryTest {
 
     @Test
     void newRouterChoosesTheClusterOfMostSeedsAndRefusesATie() throws Exception {
-        String other = cluster(1, 0).name();
+        LocalCluster foreign = cluster(1, 0);
+        String other = foreign.name();
         LocalCluster own = cluster(2, 0);
         String first = "127.0.0.1:" + own.primaries().get(0).port();
         assertThat(router(own.name().replace("cluster://", other + ",")).owner("b"))
                 .isEqualTo(first);
         Warnings.await("another cluster");
         assertThatThrownBy(() -> ClusterSource.open(other + "," + first)).hasMessageContaining("different clusters");
+
+        ClusterSource source = resources.add(ClusterSource.open(own.name().replace("cluster://", other + ",")));
+        assertThat(source.foreignSeeds()).hasSize(1);
+        foreign.close();
+        until(() -> source.foreignSeeds().isEmpty());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.server.admin.FleetFacts.Row;
@@ -226,7 +227,7 @@ final class HealthHeadlines {
 
     private Headline headline(String kind, String title, String text, String command) {
         boolean failing = worst.unwritable() > 0;
-        Instant since = rows().filter(Row::isDown)
+        Instant since = rows().filter(row -> row.facts().status().state() != NodeState.UP)
                 .map(row -> row.figures().since())
                 .min(Comparator.naturalOrder())
                 .orElse(null);

@@ -49,7 +49,7 @@ record NodeFacts(
                         status,
                         byNode.getOrDefault(status.node().id(), List.of()).stream()
                                         .anyMatch(ConnectionStatus::isReady)
-                                && acceptsConnections(cluster, status),
+                                && isRoutable(cluster, table, status),
                         byNode.getOrDefault(status.node().id(), List.of()),
                         ReplicaFacts.of(status.node(), table, cluster.router().replication())))
                 .toList();
@@ -62,15 +62,15 @@ record NodeFacts(
                         status,
                         status.state() != NodeState.DOWN
                                 && status.state() != NodeState.RETURNING
-                                && acceptsConnections(cluster, status),
+                                && isRoutable(cluster, table, status),
                         List.of(),
                         ReplicaFacts.of(status.node(), table, cluster.router().replication())))
                 .toList();
     }
 
-    /** An open connection proves nothing, because a flush does not close it. */
-    private static boolean acceptsConnections(ServedCluster cluster, NodeStatus status) {
-        return cluster.fleet().controlLoop().connectFailure(status.node()) == null;
+    /** Under replication, a node that refuses new connections gets no commands. A flush leaves the old ones open. */
+    private static boolean isRoutable(ServedCluster cluster, RoutingTable table, NodeStatus status) {
+        return table.membership() == null || cluster.fleet().controlLoop().connectFailure(status.node()) == null;
     }
 
     Node node() {

@@ -75,6 +75,14 @@ public final class HealthMonitor {
         List<Problem> known = new ArrayList<>();
         for (Node node : table.active()) {
             String failure = loop.connectFailure(node);
+            // Under replication, one refused connection takes the node out of the routing table.
+            if (failure != null && table.membership() == null && probe.isPartlyConnected(node)) {
+                known.add(new Problem(
+                        HealthCause.NODE_REFUSES,
+                        node,
+                        "it serves only connections that are open already: " + failure));
+                failure = null;
+            }
             NodeFault fault = failure == null ? probe.faultOf(node) : NodeFault.ofConnectFailure(node, failure);
             if (fault != null) {
                 faults.put(node.id(), fault);

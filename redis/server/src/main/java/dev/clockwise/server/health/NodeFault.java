@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** The reason why a node fails all writes that are routed to it, and whether it fails reads too. */
 record NodeFault(HealthCause cause, String detail, boolean failsReads) {
 
+    static final NodeFault WRITE_TIMEOUT =
+            new NodeFault(HealthCause.NODE_REFUSES, "writes time out, as under CLIENT PAUSE", false);
+
     /** Classifies the reason why the router cannot connect to a node. */
     static NodeFault ofConnectFailure(Node node, String reason) {
         HealthCause cause = HealthCause.NODE_DOWN;

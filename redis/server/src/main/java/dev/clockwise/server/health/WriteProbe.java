@@ -1,14 +1,19 @@
 package dev.clockwise.server.health;
 
 import dev.clockwise.Node;
+import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Planner;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds nodes that accept connections but refuse commands, which {@code PING} does not show. It sends {@code SETRANGE} with
  * an empty value: a server checks that as a write, but creates and changes nothing. Each node has a dedicated connection, so
- * a paused write delays no client. Used in the control loop, except for {@link #faultOf}.
+ * a paused write delays no client. Used in the control loop, except where noted.
  */
 final class WriteProbe {
 
@@ -29,6 +34,8 @@ final class WriteProbe {
     private final FleetLoop loop;
     private final Map<Endpoint, NodeConnection> connections = new HashMap<>();
     private final Map<Endpoint, NodeFault> faults = new ConcurrentHashMap<>();
+
+    private volatile Set<Endpoint> partlyConnected = Set.of();
 
     WriteProbe(FleetLoop loop) {
         this.loop = loop;
@@ -53,14 +60,25 @@ final class WriteProbe {
         return faults.get(Endpoint.of(node));
     }
 
+    /** Returns whether a node refuses new connections, but an open one served at the last probe. Thread-safe. */
+    boolean isPartlyConnected(Node node) {
+        return partlyConnected.contains(Endpoint.of(node));
+    }
+
     void probeAll() {
-        List<Node> ready = loop.isClosed()
-                ? List.of()
-                : loop.table().active().stream()
-                        .filter(node -> loop.to(node).isReady())
-                        .toList();
-        keepOnly(ready.stream().map(Endpoint::of).collect(Collectors.toSet()));
-        ready.forEach(this::probe);
+        List<Node> reachable = new ArrayList<>();
+        Set<Endpoint> partly = new HashSet<>();
+        for (Node node : loop.isClosed() ? List.<Node>of() : loop.table().active()) {
+            if (loop.connectFailure(node) == null) {
+                reachable.add(node);
+            } else if (loop.to(node).isReady()) {
+                reachable.add(node);
+                partly.add(Endpoint.of(node));
+            }
+        }
+        partlyConnected = partly;
+        keepOnly(reachable.stream().map(Endpoint::of).collect(Collectors.toSet()));
+        reachable.forEach(this::probe);
     }
 
     private void probe(Node node) {
@@ -77,17 +95,29 @@ final class WriteProbe {
             CompletableFuture<?> unused = InternalCommand.send(
                     connection, "CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
         }
-        String key = KEY_PREFIX
+        connection.send(new OwnCall(
+                InternalCommand.frame("SETRANGE", keyAt(node), "0", ""),
+                reply -> onReply(endpoint, reply.toString(StandardCharsets.UTF_8)),
+                failure ->
+                        faults.compute(endpoint, (same, old) -> failure.isTimeout() ? NodeFault.WRITE_TIMEOUT : null)));
+    }
+
+    /** Takes a random slot of a cluster node, because one that is migrating only redirects. */
+    private String keyAt(Node node) {
+        List<Position> slots = node.points();
+        return KEY_PREFIX
                 + (loop.cluster() == null
                         ? 0
-                        : SlotKeys.SUFFIXES[(int) node.points().get(0).low()]);
-        CompletableFuture<?> unused = InternalCommand.send(connection, "SETRANGE", key, "0", "")
-                .whenComplete((length, problem) -> faults.compute(
-                        endpoint,
-                        (same, old) -> problem == null
-                                ? null
-                                : NodeFault.ofWriteError(
-                                        InternalCommand.Failed.of(problem).error())));
+                        : SlotKeys.SUFFIXES[
+                                (int) slots.get(loop.random().nextInt(slots.size()))
+                                        .low()]);
+    }
+
+    private void onReply(Endpoint node, String reply) {
+        if (!reply.startsWith("-ASK ") && !reply.startsWith("-MOVED ")) {
+            faults.compute(
+                    node, (same, old) -> reply.startsWith("-") ? NodeFault.ofWriteError(reply.substring(1)) : null);
+        }
     }
 
     /** Closes the connections to all other nodes, and forgets their faults. */

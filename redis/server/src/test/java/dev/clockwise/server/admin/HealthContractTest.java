@@ -134,6 +134,34 @@ class HealthContractTest {
     }
 
     @Test
+    void busyAndPausedNodesAreReported() throws Exception {
+        MonitoredRouter router = start(Backend.STANDALONE, ", timeouts: { reply: 1s }");
+        send(0, "CONFIG SET lua-time-limit 1500");
+        resources.add(new TestClient(ports.get(0))).send("EVAL", "while true do end", "0");
+        router.awaitFault("node-refuses", READS_AND_WRITES, "KeysUnreadable");
+        send(0, "SCRIPT KILL");
+        router.awaitHealthy();
+
+        send(0, "CLIENT PAUSE 600000 WRITE");
+        await().untilAsserted(() -> assertThat(
+                        router.json("/ready").at("/health/0/problems/0").toString())
+                .contains("node-refuses", "writes time out"));
+        send(0, "CLIENT UNPAUSE");
+        router.awaitHealthy();
+    }
+
+    @Test
+    void nodeAtMaxclientsStillServesOverOpenConnections() throws Exception {
+        MonitoredRouter router = start(Backend.STANDALONE, "");
+        send(0, "CONFIG SET maxclients 1");
+        try (TestClient firstOfResp3 = router.connect()) {
+            firstOfResp3.ask("HELLO 3");
+            assertThat(firstOfResp3.ask("DBSIZE")).startsWith("-NODEDOWN");
+        }
+        router.awaitFault("node-refuses", NOTHING, "Degraded");
+    }
+
+    @Test
     void missingWriteQuorumFailsOnlyWrites() throws Exception {
         MonitoredRouter router = start(Backend.REPLICATED, ", replication: { minInSync: 2 }");
         servers.get(0).close();

@@ -54,6 +54,10 @@ final class MonitoredRouter implements AutoCloseable {
                 HttpRequest.newBuilder(URI.create(admin.url() + path)).build(), HttpResponse.BodyHandlers.ofString());
     }
 
+    TestClient connect() throws IOException {
+        return new TestClient(server.clusters().get(0).listener().address().getPort());
+    }
+
     JsonNode json(String path) throws IOException, InterruptedException {
         return JsonMapper.shared().readTree(get(path).body());
     }
@@ -130,8 +134,7 @@ final class MonitoredRouter implements AutoCloseable {
         List<TestClient> clients = new ArrayList<>();
         try {
             while (clients.size() < PROBE_CLIENTS) {
-                clients.add(new TestClient(
-                        server.clusters().get(0).listener().address().getPort()));
+                clients.add(connect());
             }
             for (int i = 0; i < PROBE_KEYS; i++) {
                 clients.get(i % PROBE_CLIENTS).send((command + " probe-" + i + value).split(" ", -1));
