@@ -91,7 +91,7 @@ class StatusCommandTest {
         await().untilAsserted(() -> assertThat(CommandRun.expecting(1, "status").text())
                 .startsWith("DEGRADED: b is down.")
                 .containsPattern("\nb +down +west")
-                .containsPattern("next: clockwise plan .*--address b=redis://HOST:PORT --apply"));
+                .containsPattern("next: clockwise plan -t /.*/shop.yaml --address b=redis://HOST:PORT --apply"));
         JsonNode report = CommandRun.expecting(1, "status --json").json();
         JsonNode cluster = report.at("/routers/0/status/clusters/0");
         assertThat(report.get("healthy").asBoolean()).isFalse();
@@ -108,6 +108,16 @@ class StatusCommandTest {
         up.toHandle().destroy();
         awaitLine(watch, "could not ask");
         awaitLine(watch, "could not ask");
+    }
+
+    @Test
+    void worstClusterIsPrintedFirst() throws Exception {
+        String admin = resources.add(new ServedPage(folder)).url();
+        await().untilAsserted(() -> assertThat(
+                        CommandRun.expecting(1, "status --admin " + admin).text())
+                .startsWith("UNAVAILABLE: lost is down.")
+                .contains("\nHEALTHY"));
+        CommandRun.expecting(0, "status --cluster cache --admin " + admin);
     }
 
     @Test

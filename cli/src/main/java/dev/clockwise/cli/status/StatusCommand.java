@@ -59,9 +59,8 @@ public final class StatusCommand implements Callable<Integer> {
             @Nullable String error) {
 
         int exitCode() {
-            boolean healthy = clusters.stream()
-                    .allMatch(
-                            cluster -> text(object(cluster, "health"), "state").equals("healthy"));
+            boolean healthy =
+                    clusters.stream().allMatch(cluster -> stateOf(cluster).equals("healthy"));
             return error != null ? Exit.FAULT : healthy ? Exit.FINE : Exit.FOUND;
         }
     }
@@ -104,9 +103,18 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    private static String stateOf(Mapping cluster) {
+        return text(object(cluster, "health"), "state");
+    }
+
+    /** Prints the worst cluster first. */
     private void printText(List<RouterStatus> routers) {
         StatusText text = new StatusText(terminal);
-        routers.forEach(router -> router.clusters().forEach(cluster -> text.print(router.admin(), cluster)));
+        for (String state : List.of("unavailable", "degraded", "healthy")) {
+            routers.forEach(router -> router.clusters().stream()
+                    .filter(cluster -> stateOf(cluster).equals(state))
+                    .forEach(cluster -> text.print(router.admin(), cluster)));
+        }
     }
 
     private void printJson(List<RouterStatus> routers, int exitCode) {

@@ -98,6 +98,10 @@ final class StatusText {
         terminal.line(Styled.bold(text(headline, "title")), " " + text(headline, "text"));
         if (!text(headline, "command").isEmpty()) {
             terminal.line("next: " + text(headline, "command"));
+            if (text(headline, "command").matches(".* -t \\S*://.*")) {
+                terminal.line(
+                        "      If the topology has a login or options, add them, or leave out -t on the router's machine.");
+            }
         }
     }
 

@@ -40,7 +40,9 @@ record ClusterState(
                 primaries.put(member.ip() + ":" + member.port(), node);
                 primaries.put(member.hostname() + ":" + member.port(), node);
             });
-            if (member.hasFailed()
+            // Nodes can disagree for long on whether an entry without an address has failed.
+            if (member.hasAddress()
+                    && member.hasFailed()
                     && view.members().stream()
                             .anyMatch(other -> other.primaryId().equals(member.id()) && !other.isSuspected())) {
                 failing.add(member.server());

@@ -83,6 +83,15 @@ class ClusterStateTest {
     }
 
     @Test
+    void disagreementAboutAnOwnerWithoutAddressIsNoTopologyChange() {
+        ClusterState one = ClusterState.of(
+                view("1 master - 1 0-99", "2 master,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, calm());
+        ClusterState other = ClusterState.of(
+                view("1 master - 1 0-99", "2 master,fail,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, one);
+        assertThat(other.differsFrom(one)).isFalse();
+    }
+
+    @Test
     void aDrainedPrimaryIsNotReplaced() {
         ClusterState drained =
                 ClusterState.of(view("1 master - 3 0-16383", "2 master - 2", "3 slave 2 2"), ADDRESS, calm());

@@ -7,6 +7,7 @@ import dev.clockwise.server.admin.FleetFacts.Row;
 import dev.clockwise.server.hot.KeyLoad;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.text.Wording;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +60,9 @@ record Headline(
         String name = cluster.source() instanceof FixedTopologySource
                 ? "TOPOLOGY"
                 : cluster.source().name();
-        return "clockwise " + verb + " -t " + Wording.shell(name);
+        boolean isFile = !(cluster.source() instanceof FixedTopologySource) && !name.contains("://");
+        return "clockwise " + verb + " -t "
+                + Wording.shell(isFile ? Path.of(name).toAbsolutePath().toString() : name);
     }
 
     /** Returns matching nodes for which the health model has no headline. */
@@ -144,12 +147,13 @@ record Headline(
                 .map(first -> new Headline(
                         Level.WARNING,
                         "errors",
-                        who(erring, "answers with errors.", "answer with errors."),
+                        who(erring, "has recent errors.", "have recent errors."),
                         Wording.percent(Math.min(
                                         1,
                                         first.figures().errorRate()
                                                 / first.figures().rate())) + " of the commands at " + id(first.node())
-                                + " get an error. Check its memory, and INFO errorstats there.",
+                                + " failed in the last " + NodeHistory.WINDOW
+                                + " s. If that continues, see INFO errorstats there.",
                         null,
                         ""));
     }

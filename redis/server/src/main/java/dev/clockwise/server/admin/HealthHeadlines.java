@@ -176,7 +176,7 @@ final class HealthHeadlines {
             case "OOM" -> "Raise its maxmemory, delete keys, or add a node.";
             case "BUSY" -> "Wait for the script, or send SCRIPT KILL.";
             case "NOREPLICAS" -> "Repair its replicas, or lower min-replicas-to-write.";
-            default -> "See the log of that server.";
+            default -> "Its server is running. Correct the cause there, or the address and login in the topology.";
         };
     }
 
@@ -186,7 +186,7 @@ final class HealthHeadlines {
                     "out-of-sync",
                     who("has failed.", "have failed."),
                     cause()
-                            + "It owns no slot, but a primary may lack a replica. Start it again, or remove it with CLUSTER FORGET.",
+                            + "It owns no slot, but a primary may lack a replica. Start it with its nodes.conf, or remove it with CLUSTER FORGET.",
                     command("check"));
         }
         List<Row> refilled = rows().filter(Row::isRefilled).toList();
@@ -269,7 +269,9 @@ final class HealthHeadlines {
     }
 
     private String repairOr(String remedy) {
-        String blocked = fleet.cluster().router().replication().problem();
+        String blocked = fleet.cluster().fleet().storeAway() != null
+                ? "the store is unreachable"
+                : fleet.cluster().router().replication().problem();
         return blocked == null ? remedy : "A repair is blocked: " + blocked + ".";
     }
 

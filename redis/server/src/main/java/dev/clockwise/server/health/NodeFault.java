@@ -6,10 +6,15 @@ import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.replication.StepException;
 import dev.clockwise.router.route.HealthCause;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The reason why a node fails all writes that are routed to it, and whether it fails reads too. */
 record NodeFault(HealthCause cause, String detail, boolean failsReads) {
+
+    /** Matches the connect failures of a running server: an error reply, or the wrong role, login or certificate. */
+    private static final Pattern REFUSED_BY_SERVER =
+            Pattern.compile("(?!.*timed out)([A-Z]{3,} |it is a |it wants |it does not report ).*");
 
     static final NodeFault WRITE_TIMEOUT =
             new NodeFault(HealthCause.NODE_REFUSES, "writes time out, as under CLIENT PAUSE", false);
@@ -23,6 +28,8 @@ record NodeFault(HealthCause cause, String detail, boolean failsReads) {
             cause = HealthCause.STALE_TOPOLOGY;
         } else if (NodeAddress.of(node).host().equals(NodeAddress.UNKNOWN_HOST)) {
             cause = HealthCause.UNCOVERED_SLOTS;
+        } else if (REFUSED_BY_SERVER.matcher(reason).matches()) {
+            cause = HealthCause.NODE_REFUSES;
         }
         return new NodeFault(cause, reason, true);
     }

@@ -14,7 +14,7 @@ function arcsOf(fleet, ids, look) {
     const gap = Math.min(.002, node.share / 12), start = turn;
     turn += node.share;
     return { ...node, node: look(node.id), start, from: start + gap, to: turn - gap, turn: turn - node.share / 2,
-      hollow: node.state === 'down' || node.state === 'returning', pale: node.sync && node.sync !== 'in-sync' };
+      hollow: ['down', 'flushed', 'returning'].includes(node.state), pale: node.sync && node.sync !== 'in-sync' };
   });
   return turn > .999 ? arcs : [...arcs, { node: OTHERS, from: turn, to: 1 }];
 }

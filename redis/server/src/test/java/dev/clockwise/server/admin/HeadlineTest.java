@@ -66,7 +66,7 @@ class HeadlineTest {
                 for (int i = 0; i < 100; i++) {
                     assertThat(client.ask("INCR text")).startsWith("-ERR");
                 }
-                assertThat(headline(fleet)).contains("warning", "a answers with errors.");
+                assertThat(headline(fleet)).contains("warning", "a has recent errors.");
             });
         }
     }

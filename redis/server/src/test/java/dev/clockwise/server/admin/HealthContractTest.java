@@ -162,6 +162,13 @@ class HealthContractTest {
     }
 
     @Test
+    void demotedNodeIsRefusingAndNotDown() throws Exception {
+        MonitoredRouter router = start(Backend.STANDALONE, "");
+        send(0, "REPLICAOF 127.0.0.1 " + ports.get(1));
+        router.awaitFault("node-refuses", READS_AND_WRITES, "KeysUnreadable");
+    }
+
+    @Test
     void missingWriteQuorumFailsOnlyWrites() throws Exception {
         MonitoredRouter router = start(Backend.REPLICATED, ", replication: { minInSync: 2 }");
         servers.get(0).close();
