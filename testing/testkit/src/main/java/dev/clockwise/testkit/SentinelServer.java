@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** A real Sentinel that monitors one primary, with a quorum of two. */
@@ -19,12 +20,13 @@ public final class SentinelServer implements AutoCloseable {
     public SentinelServer(int port, RedisServer primary, int epoch) throws IOException, InterruptedException {
         this.port = port;
         Path file = Files.writeString(
-                process.directory().resolve("sentinel.conf"), """
+                process.directory().resolve("sentinel.conf"),
+                String.format(Locale.ROOT, """
                 port %d
                 bind 127.0.0.1
                 sentinel monitor %s 127.0.0.1 %d 2
                 sentinel config-epoch %2$s %d
-                """.formatted(port, PRIMARY_NAME, primary.port(), epoch));
+                """, port, PRIMARY_NAME, primary.port(), epoch));
         process.start(
                 () -> {
                     new TestClient(port).close();
