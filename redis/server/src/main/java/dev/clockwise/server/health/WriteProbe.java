@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +110,7 @@ final class WriteProbe {
                 + (loop.cluster() == null
                         ? 0
                         : SlotKeys.SUFFIXES[
-                                (int) slots.get(loop.random().nextInt(slots.size()))
+                                (int) slots.get(ThreadLocalRandom.current().nextInt(slots.size()))
                                         .low()]);
     }
 
