@@ -54,7 +54,7 @@ final class Topic {
         private boolean coming;
     }
 
-    private static final int MOST_REDIRECTS = 100;
+    private static final int MAX_REDIRECTS = 100;
 
     private final SubscriptionHub hub;
     private final Kind kind;
@@ -253,7 +253,7 @@ final class Topic {
     /** The node does not serve the slot of this shard channel now. Returns whether it should be placed again. */
     boolean redirected(SubscriberConnection feed, Place place, Redirect redirect) {
         // Existing subscribers do not follow a slot to another shard, because they may have missed messages.
-        long maxMoves = listeners.isEmpty() ? MOST_REDIRECTS : 0;
+        long maxMoves = listeners.isEmpty() ? MAX_REDIRECTS : 0;
         long limit = redirect.namesNode() ? maxMoves : hub.failoverRetries();
         if (++redirects > limit || !places.remove(feed, place)) {
             return false;

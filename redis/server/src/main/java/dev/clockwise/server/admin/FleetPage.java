@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** All that the fleet view shows of one cluster. The answer is bounded, and takes no time from an event loop. */
 final class FleetPage implements Page {
 
-    private static final int MOST_NODES = 256;
-    private static final int MOST_HISTORIES = 48;
-    private static final int MOST_ROUTERS = 50;
+    private static final int MAX_NODES = 256;
+    private static final int MAX_HISTORIES = 48;
+    private static final int MAX_ROUTERS = 50;
     private static final int MAX_REFILLS = 5;
     private static final int LONGEST_TEXT = 200;
 
@@ -97,7 +97,7 @@ final class FleetPage implements Page {
         long all = fleet.commands();
         List<Row> listed = fleet.rows().stream()
                 .sorted(Comparator.comparingInt(row -> -FleetFacts.trouble(row, all)))
-                .limit(MOST_NODES)
+                .limit(MAX_NODES)
                 .toList();
         int[] place = {0};
         json.number("nodeCount", fleet.rows().size())
@@ -132,7 +132,7 @@ final class FleetPage implements Page {
                                     .count("limit", size == null || size.limit() == 0 ? null : size.limit())
                                     .array(
                                             "history",
-                                            place[0]++ < MOST_HISTORIES ? figures.history() : List.<Long>of(),
+                                            place[0]++ < MAX_HISTORIES ? figures.history() : List.<Long>of(),
                                             json::number);
                             maybe(json, "times", FleetFacts.times(row, all));
                             maybe(json, "p99Millis", figures.p99Millis());
@@ -191,7 +191,7 @@ final class FleetPage implements Page {
         String own = fleet.cluster().fleet().options().nodes().name();
         json.array(
                 "routers",
-                fleet.seen().routers().stream().limit(MOST_ROUTERS).toList(),
+                fleet.seen().routers().stream().limit(MAX_ROUTERS).toList(),
                 router -> json.object(() -> json.text("name", Wording.cut(router.name(), LONGEST_TEXT))
                         .text("host", router.host())
                         .flag("own", router.name().equals(own))
