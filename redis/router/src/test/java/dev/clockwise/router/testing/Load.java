@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.function.ToIntFunction;
 
 /** Several clients at once, who check their replies. */
 public final class Load implements AutoCloseable {
 
-    /** Within so long, commands are answered whatever happens, and served when it is over. */
+    /** The longest wait for one reply during a fault, and for service to resume after it. */
     public static final Duration BOUND = Duration.ofSeconds(5);
 
     private final List<LoadClient> clients = new ArrayList<>();
@@ -32,31 +32,44 @@ public final class Load implements AutoCloseable {
         return load;
     }
 
-    /** Waits until each client has had all replies to so many batches one after another, begun from now on. */
+    /**
+     * Waits until each client has completed this many new batches. {@link #BOUND} applies to each reply, not to a batch: a
+     * transaction waits for the commands before it and delays those after it, so their timeouts add up.
+     */
     public void answered(int batches) {
         for (int i = 0; i < batches; i++) {
-            until("had replies", (client, mark) -> client.finished() > mark);
+            List<Integer> marks = counts(LoadClient::begun);
+            while (!allExceed(LoadClient::finished, marks)) {
+                awaitAbove("received another reply", LoadClient::replies, counts(LoadClient::replies));
+            }
         }
+        assertRight();
     }
 
     /** Waits until each client had a batch without an error, begun from now on; how long that took. */
     public Duration served() {
         long begin = System.nanoTime();
-        until("was served", (client, mark) -> client.lastClean() > mark);
+        awaitAbove("was served", LoadClient::lastClean, counts(LoadClient::begun));
         return Duration.ofNanos(System.nanoTime() - begin);
     }
 
-    private void until(String what, BiPredicate<LoadClient, Integer> holds) {
-        List<Integer> marks = clients.stream().map(LoadClient::begun).toList();
-        await(what).atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> {
-            for (int i = 0; i < marks.size(); i++) {
-                if (clients.get(i).wrong().isEmpty() && !holds.test(clients.get(i), marks.get(i))) {
-                    return false;
-                }
-            }
-            return true;
-        });
+    private List<Integer> counts(ToIntFunction<LoadClient> counter) {
+        return clients.stream().map(counter::applyAsInt).toList();
+    }
+
+    private void awaitAbove(String what, ToIntFunction<LoadClient> counter, List<Integer> marks) {
+        await(what).atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> allExceed(counter, marks));
         assertRight();
+    }
+
+    /** Returns whether each client's counter is above its mark. Ignores clients that stopped at a wrong reply. */
+    private boolean allExceed(ToIntFunction<LoadClient> counter, List<Integer> marks) {
+        for (int i = 0; i < marks.size(); i++) {
+            if (clients.get(i).wrong().isEmpty() && counter.applyAsInt(clients.get(i)) <= marks.get(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void assertRight() {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -57,6 +58,7 @@ public final class LoadClient implements Runnable {
     /** Whether the batch has a transaction: what is behind one waits for it, so that times would add up. */
     private boolean transacted;
 
+    private final AtomicInteger replies = new AtomicInteger();
     private volatile int begun;
     private volatile int finished;
     private volatile int lastClean;
@@ -97,6 +99,7 @@ public final class LoadClient implements Runnable {
         talk.send(all.toByteArray());
         for (Step step : steps) {
             step.check.check(new String(talk.read(), StandardCharsets.ISO_8859_1));
+            replies.incrementAndGet();
         }
         tally.batch(System.nanoTime() - start);
         if (clean) {
@@ -275,6 +278,11 @@ public final class LoadClient implements Runnable {
             return acknowledged + " done, " + notDone + " not done, " + unknown + " unknown, longest batch "
                     + TimeUnit.NANOSECONDS.toMillis(longestNanos) + " ms";
         }
+    }
+
+    /** Returns the number of replies received so far. */
+    public int replies() {
+        return replies.get();
     }
 
     /** The number of the batch that it began last. */
