@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,15 @@ public final class AsyncNodeClient {
                     }));
             return reply;
         });
+    }
+
+    /** Sends commands as one pipeline, and returns the result of each as {@link #send} does. */
+    public List<CompletableFuture<Value>> sendAll(List<byte[][]> commands) {
+        CompletableFuture<List<CompletableFuture<Value>>> sent = nodes.inLoop(() -> CompletableFuture.completedFuture(
+                commands.stream().map(this::send).toList()));
+        return IntStream.range(0, commands.size())
+                .mapToObj(i -> sent.thenCompose(replies -> replies.get(i)))
+                .toList();
     }
 
     private NodeConnection connection() {

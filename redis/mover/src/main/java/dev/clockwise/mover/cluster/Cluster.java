@@ -241,8 +241,10 @@ public final class Cluster {
 
     /** The same for several commands in one pipeline. */
     List<Value> tryAll(String server, List<List<byte[]>> commands) {
-        List<CompletableFuture<Value>> replies =
-                commands.stream().map(command -> send(server, command)).toList();
+        List<CompletableFuture<Value>> replies = client(server)
+                .sendAll(commands.stream()
+                        .map(command -> command.toArray(byte[][]::new))
+                        .toList());
         return replies.stream()
                 .map(reply -> await(server, reply, REPLY_SECONDS))
                 .toList();
@@ -325,6 +327,10 @@ public final class Cluster {
     }
 
     private CompletableFuture<Value> send(String server, List<byte[]> command) {
+        return client(server).send(command.toArray(byte[][]::new));
+    }
+
+    private AsyncNodeClient client(String server) {
         AsyncNodeClient line = lines.get(server);
         if (line == null) {
             line = nodes.line(address.node(server));
@@ -333,7 +339,7 @@ public final class Cluster {
                 CompletableFuture<?> unused = line.ask("CLIENT", "SETNAME", clientName);
             }
         }
-        return line.send(command.toArray(byte[][]::new));
+        return line;
     }
 
     private Value await(String server, CompletableFuture<Value> reply, int seconds) {

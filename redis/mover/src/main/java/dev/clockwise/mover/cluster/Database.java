@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** One numbered database of a node. A slot of Valkey 9 spans all databases, but commands see only the selected one. */
 record Database(Cluster cluster, String server, int index) {
@@ -49,15 +48,15 @@ record Database(Cluster cluster, String server, int index) {
     /** Measures keys by this many elements of each, or by all with 0. A key that is gone has size 0. */
     List<SizedKey> measure(List<Value> keys, int samples) {
         List<SizedKey> sized = new ArrayList<>();
-        List<byte[]> option = Cluster.words("SAMPLES " + samples);
+        List<byte[]> words = Cluster.words("MEMORY USAGE SAMPLES " + samples);
         for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH) {
             List<List<byte[]>> commands =
                     keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH)).stream()
-                            .map(key -> Stream.concat(Cluster.words("MEMORY USAGE", key).stream(), option.stream())
-                                    .toList())
+                            .map(key ->
+                                    List.of(words.get(0), words.get(1), Cluster.bytes(key), words.get(2), words.get(3)))
                             .toList();
             for (Value reply : selected(() -> cluster.tryAll(server, commands))) {
-                if (reply.toString().matches("NOPERM.* to access.*")) {
+                if (reply instanceof Value.Error error && error.text().matches("NOPERM.* to access.*")) {
                     Cluster.checked(server, "MEMORY USAGE", reply);
                 }
                 sized.add(new SizedKey(keys.get(sized.size()), reply instanceof Value.Number size ? size.number() : 0));

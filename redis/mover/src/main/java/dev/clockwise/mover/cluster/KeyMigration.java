@@ -95,7 +95,7 @@ final class KeyMigration {
                 pace.moved(0, keys.size());
             }
         }
-        requirePrimary(source.server());
+        requirePrimary(source.server(), cluster.ask(source.server(), "ROLE"));
         set(target, slot, "NODE " + target.id());
         pace.moved(1, 0);
         set(source, slot, "NODE " + target.id());
@@ -103,9 +103,11 @@ final class KeyMigration {
 
     /** Returns keys of a slot. Throws if the two nodes are in no state to transfer them. */
     private List<Value> keys(int slot, Database database, ClusterMember target, long max) {
-        List<Value> keys = database.keys(List.of(slot), max);
+        List<Value> replies = database.selected(
+                () -> cluster.askAll(database.server(), List.of("CLUSTER GETKEYSINSLOT " + slot + " " + max, "ROLE")));
+        List<Value> keys = Cluster.list(replies.get(0));
         if (!keys.isEmpty()) {
-            requirePrimary(database.server());
+            requirePrimary(database.server(), replies.get(1));
             // If its SELECT failed, MIGRATE would write the keys to another database.
             database.missingAt(target.server()).ifPresent(problem -> {
                 throw new MoveException(problem);
@@ -115,8 +117,8 @@ final class KeyMigration {
     }
 
     /** A source that has become a replica may be empty while it loads, so its role is read after the keys. */
-    private void requirePrimary(String source) {
-        if (!cluster.ask(source, "ROLE").toString().startsWith("[master")) {
+    private static void requirePrimary(String source, Value role) {
+        if (!role.toString().startsWith("[master")) {
             throw MoveException.retryable(source + " has become a replica");
         }
     }
