@@ -1,5 +1,7 @@
 package dev.clockwise.mover.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -10,6 +12,10 @@ import java.util.function.Supplier;
 
 /** One numbered database of a node. A slot of Valkey 9 spans all databases, but commands see only the selected one. */
 record Database(Cluster cluster, String server, int index) {
+
+    private static final byte[] MEMORY = "MEMORY".getBytes(UTF_8);
+    private static final byte[] USAGE = "USAGE".getBytes(UTF_8);
+    private static final byte[] SAMPLES = "SAMPLES".getBytes(UTF_8);
 
     /** A key and its memory usage. */
     record SizedKey(Value name, long bytes) {}
@@ -48,12 +54,11 @@ record Database(Cluster cluster, String server, int index) {
     /** Measures keys by this many elements of each, or by all with 0. A key that is gone has size 0. */
     List<SizedKey> measure(List<Value> keys, int samples) {
         List<SizedKey> sized = new ArrayList<>();
-        List<byte[]> words = Cluster.words("MEMORY USAGE SAMPLES " + samples);
+        byte[] sampleCount = Integer.toString(samples).getBytes(UTF_8);
         for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH) {
             List<List<byte[]>> commands =
                     keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH)).stream()
-                            .map(key ->
-                                    List.of(words.get(0), words.get(1), Cluster.bytes(key), words.get(2), words.get(3)))
+                            .map(key -> List.of(MEMORY, USAGE, Cluster.bytes(key), SAMPLES, sampleCount))
                             .toList();
             for (Value reply : selected(() -> cluster.tryAll(server, commands))) {
                 if (reply instanceof Value.Error error && error.text().matches("NOPERM.* to access.*")) {
