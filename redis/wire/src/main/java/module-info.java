@@ -9,4 +9,6 @@ module dev.clockwise.wire {
     exports dev.clockwise.wire.resp;
     exports dev.clockwise.wire.command to
             dev.clockwise.router;
+    exports dev.clockwise.wire.reply to
+            dev.clockwise.router;
 }

@@ -13,7 +13,11 @@ class ArchitectureTest extends ModuleArchitecture {
     ArchitectureTest() {
         super(
                 Limits.class,
-                List.of("dev.clockwise.wire", "dev.clockwise.wire.resp", "dev.clockwise.wire.command"),
+                List.of(
+                        "dev.clockwise.wire",
+                        "dev.clockwise.wire.resp",
+                        "dev.clockwise.wire.reply",
+                        "dev.clockwise.wire.command"),
                 List.of(
                         "java.io",
                         "java.lang..",

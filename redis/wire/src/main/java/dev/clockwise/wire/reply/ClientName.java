@@ -1,0 +1,43 @@
+package dev.clockwise.wire.reply;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The name of a connection: {@code OWNER}, or {@code OWNER,version:N} if it carries commands on keys. Fencing depends on this
+ * format, and older releases read and write it.
+ *
+ * @param owner the name without the version
+ * @param version the topology version under which commands are sent, or {@link #NO_VERSION}
+ */
+public record ClientName(String owner, long version) {
+    public static final long NO_VERSION = -1;
+
+    /** The prefix of the names of a mover's connections. */
+    public static final String MOVER_PREFIX = "clockwise:mover:";
+
+    private static final String VERSION_LABEL = ",version:";
+    private static final Pattern VERSIONED = Pattern.compile("(.+)" + VERSION_LABEL + "(\\d{1,19})");
+
+    /** Parses any name, including those of other programs. */
+    public static ClientName parse(String name) {
+        Matcher versioned = VERSIONED.matcher(name);
+        return versioned.matches()
+                ? new ClientName(versioned.group(1), Long.parseUnsignedLong(versioned.group(2)))
+                : new ClientName(name, NO_VERSION);
+    }
+
+    public boolean hasVersion() {
+        return version != NO_VERSION;
+    }
+
+    public boolean isMover() {
+        return owner.startsWith(MOVER_PREFIX);
+    }
+
+    /** Returns the argument for {@code CLIENT SETNAME}. */
+    @Override
+    public String toString() {
+        return hasVersion() ? owner + VERSION_LABEL + version : owner;
+    }
+}

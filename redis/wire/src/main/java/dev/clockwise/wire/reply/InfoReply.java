@@ -1,0 +1,59 @@
+package dev.clockwise.wire.reply;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The fields of a reply to {@code INFO} or {@code CLUSTER INFO}. */
+public record InfoReply(Map<String, String> fields) {
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+
+    /** Parses the text of a reply. If a field is repeated, the first value is used. */
+    public static InfoReply parse(String text) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        parseSections(text).values().forEach(section -> section.forEach(fields::putIfAbsent));
+        return new InfoReply(fields);
+    }
+
+    /** Returns the fields under each header, such as {@code # Server}, in order. Fields before any header are under "". */
+    public static Map<String, Map<String, String>> parseSections(String text) {
+        Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+        String header = "";
+        for (String line : text.lines().toList()) {
+            int colon = line.indexOf(':');
+            if (line.startsWith("#")) {
+                header = line;
+                sections.putIfAbsent(header, new LinkedHashMap<>());
+            } else if (colon > 0) {
+                sections.computeIfAbsent(header, absent -> new LinkedHashMap<>())
+                        .putIfAbsent(line.substring(0, colon), line.substring(colon + 1));
+            }
+        }
+        return sections;
+    }
+
+    public boolean has(String field) {
+        return fields.containsKey(field);
+    }
+
+    /** Returns the value of a field, or "" if it is missing. */
+    public String text(String field) {
+        return fields.getOrDefault(field, "");
+    }
+
+    /** Returns the first unsigned integer in a field, or 0 if there is none. For {@code db0}, that is the key count. */
+    public long number(String field) {
+        return firstNumber(text(field));
+    }
+
+    /** Returns the product and its version, such as {@code Redis 7.0.15}. */
+    public String product() {
+        return has("valkey_version") ? "Valkey " + text("valkey_version") : "Redis " + text("redis_version");
+    }
+
+    static long firstNumber(String text) {
+        Matcher digits = NUMBER.matcher(text);
+        return digits.find() ? Long.parseLong(digits.group()) : 0;
+    }
+}
