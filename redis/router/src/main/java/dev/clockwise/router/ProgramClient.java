@@ -2,8 +2,8 @@ package dev.clockwise.router;
 
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;

@@ -1,13 +1,13 @@
 package dev.clockwise.router;
 
+import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.redis.Admission;
-import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;

@@ -2,9 +2,9 @@ package dev.clockwise.server;
 
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.redis.Compatibility;
 import dev.clockwise.server.document.Cluster;
 import dev.clockwise.server.document.Pem;
 import dev.clockwise.server.document.ServerDocument;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.redis.Compatibility;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.FrontOptions;

@@ -1,14 +1,13 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.backend.DedicatedConnection;
+import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.InternalCommand;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.PushListener;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.Notifications;
-import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +31,7 @@ final class SubscriberConnection implements PushListener {
 
     private final SubscriptionHub hub;
     private final FleetLoop loop;
-    private final NodeConnection connection;
+    private final DedicatedConnection connection;
     private final Set<Topic> topics = new LinkedHashSet<>();
 
     /** For each shard channel, how many SUNSUBSCRIBE have no reply yet. */
@@ -46,28 +45,27 @@ final class SubscriberConnection implements PushListener {
     SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node) {
         this.hub = hub;
         this.loop = loop;
-        this.connection = loop.exclusive(node, RedisProtocol.RESP3);
-        if (hub.isOfOneClient()) {
-            NodeConnection unused = connection.forClient();
-        }
-        connection.listen(this);
+        this.connection = DedicatedConnection.forSubscriptions(loop, node, hub.isOfOneClient(), this);
         checkLater();
     }
 
     /** Asks the node for the messages of a topic. The topic hears the answer. */
     CompletableFuture<?> join(Topic topic, Topic.Place place) {
         topics.add(topic);
-        if (notifications == null && topic.isAtEveryNode() && loop.cluster() == null) {
+        if (notifications == null
+                && topic.isAtEveryNode()
+                && !hub.backend().planner().broadcastsMessages()) {
             notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
             // If this is refused, the filter does without announcements.
-            CompletableFuture<?> unused = InternalCommand.send(connection, "subscribe", Notifications.SWITCH_CHANNEL);
+            CompletableFuture<?> unused =
+                    connection.sendControl("subscribe", InternalCommand.bytes(Notifications.SWITCH_CHANNEL));
         }
         return ask(topic.kind().subscribe(), topic).whenComplete((answer, problem) -> {
             if (problem == null) {
                 topic.confirmed(place);
             } else {
                 InternalCommand.Failed failed = InternalCommand.Failed.of(problem);
-                Redirect redirect = loop.cluster() == null ? null : Redirect.in(failed.error());
+                Redirect redirect = hub.backend().redirects().parse(failed.error());
                 if (redirect != null && topic.redirected(this, place, redirect)) {
                     hub.placeAgain(topic, node());
                 } else {
@@ -103,8 +101,7 @@ final class SubscriberConnection implements PushListener {
     }
 
     private CompletableFuture<Value> ask(String command, Topic topic) {
-        return InternalCommand.send(
-                connection, InternalCommand.bytes(command), topic.name().getBytes(StandardCharsets.ISO_8859_1));
+        return connection.sendControl(command, topic.name().getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @Override
@@ -177,7 +174,7 @@ final class SubscriberConnection implements PushListener {
 
     /** Is done when all has arrived that the node has sent until now. */
     CompletableFuture<Value> ping() {
-        return InternalCommand.send(connection, "PING");
+        return connection.sendControl("PING");
     }
 
     private void checkLater() {

@@ -1,7 +1,7 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fleet.ClusterFeed;
+import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -19,10 +19,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +46,7 @@ public final class SubscriptionHub implements TableWatcher {
     private static final long REDIRECT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final FleetLoop loop;
-    private final @Nullable ClusterFeed cluster;
+    private final Function<RoutingTable, Backend> backends;
     private final FanOut fanOut;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
 
@@ -69,24 +69,29 @@ public final class SubscriptionHub implements TableWatcher {
     private final Set<SubscriptionHub> children = new LinkedHashSet<>();
 
     /** The hub of one event loop. */
-    public SubscriptionHub(FleetLoop loop) {
-        this(loop, new FanOut(loop), null);
+    public SubscriptionHub(FleetLoop loop, Function<RoutingTable, Backend> backends) {
+        this(loop, backends, new FanOut(loop), null);
         loop.watch(this);
     }
 
     /** A hub with connections of its own, so that the nodes count its client. */
     SubscriptionHub forOneClient() {
-        return new SubscriptionHub(loop, fanOut, this);
+        return new SubscriptionHub(loop, backends, fanOut, this);
     }
 
-    private SubscriptionHub(FleetLoop loop, FanOut fanOut, @Nullable SubscriptionHub parent) {
+    private SubscriptionHub(
+            FleetLoop loop, Function<RoutingTable, Backend> backends, FanOut fanOut, @Nullable SubscriptionHub parent) {
         this.parent = parent;
         this.loop = loop;
-        this.cluster = loop.cluster();
+        this.backends = backends;
         this.fanOut = fanOut;
         for (Topic.Kind kind : Topic.Kind.values()) {
             topics.put(kind, new HashMap<>());
         }
+    }
+
+    Backend backend() {
+        return backends.apply(loop.adoptedTable());
     }
 
     private Map<String, Topic> of(Topic.Kind kind) {
@@ -134,8 +139,8 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Sees to it that the messages of a topic come from the nodes where they are sent. */
     void place(RoutingTable table, Topic topic) {
-        if (cluster != null) {
-            placeInCluster(cluster, table, topic);
+        if (backend().planner().broadcastsMessages()) {
+            placeAtOneSource(table, topic);
             return;
         }
         List<SubscriberConnection> homes = feeds(table, topic);
@@ -146,13 +151,13 @@ public final class SubscriptionHub implements TableWatcher {
         }
     }
 
-    /** A topic does not follow its slot, because a change of source would lose or repeat messages. */
-    private void placeInCluster(ClusterFeed members, RoutingTable table, Topic topic) {
+    /** A broadcast topic does not follow its owner, because a change of source would lose or repeat messages. */
+    private void placeAtOneSource(RoutingTable table, Topic topic) {
         SubscriberConnection source = topic.source;
         if (source == null) {
             source = feed(Planner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
             topic.source = source;
-        } else if (!members.isMember(source.node())) {
+        } else if (!backend().planner().isMessageSource(source.node())) {
             source.abort();
             return;
         }
@@ -165,7 +170,7 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** A node has redirected a subscription. It is placed again when the table may have caught up. */
     void placeAgain(Topic topic, Node from) {
-        Objects.requireNonNull(cluster).stalled(from);
+        backend().redirects().refreshTopology(from);
         loop.after(REDIRECT_NANOS, () -> {
             if (!topic.isOver()) {
                 place(loop.table(), topic);
@@ -173,9 +178,9 @@ public final class SubscriptionHub implements TableWatcher {
         });
     }
 
-    /** Returns how often a topic can be placed again within the wait for a cluster's failover. */
+    /** Returns how often a topic can be placed again within the wait for a failover. */
     long failoverRetries() {
-        return cluster == null ? 0 : cluster.failoverWait().toNanos() / REDIRECT_NANOS;
+        return backend().redirects().failoverWait().toNanos() / REDIRECT_NANOS;
     }
 
     private SubscriberConnection feed(Node node) {
@@ -264,14 +269,14 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** A message has arrived. Its bytes stay the caller's. */
     void received(SubscriberConnection from, Message message, ByteBuf bytes) {
-        if (cluster != null
+        if (backend().planner().broadcastsMessages()
                 ? isOriginal(from, message, bytes)
                 : handover == null || !handover.holds(from, message, bytes)) {
             deliver(message, bytes);
         }
     }
 
-    /** Whether this copy of a cluster's message counts: a notification from a primary, or a message from its topic's source. */
+    /** Whether this copy of a broadcast message counts: a notification from a primary, or a message from its topic's source. */
     private boolean isOriginal(SubscriberConnection from, Message message, ByteBuf bytes) {
         if (message.isPublished() && Notifications.isChannel(message.channel(bytes))) {
             return loop.table().has(Endpoint.of(from.node()));

@@ -1,8 +1,8 @@
 package dev.clockwise.router.channels;
 
+import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.fleet.Stages;
 import dev.clockwise.router.route.Notifications;
-import dev.clockwise.router.route.Redirect;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

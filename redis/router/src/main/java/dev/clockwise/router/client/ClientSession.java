@@ -1,5 +1,6 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
@@ -165,6 +166,11 @@ public final class ClientSession {
         PendingReply pending = new PendingReply(this);
         replies.add(pending);
         return pending;
+    }
+
+    /** Returns the shared connection to a node for this client's protocol. */
+    public NodeConnection connection(Node node) {
+        return loop.to(node, protocol);
     }
 
     /** Sends a call for this client. If the node does not take it at once, no more requests are read until it does. */

@@ -75,7 +75,7 @@ public final class Fleet implements AutoCloseable {
         requirePolicyFits(first);
 
         state = new FleetState(
-                RoutingTable.of(first, cluster != null),
+                RoutingTable.of(first, cluster),
                 options,
                 node -> readmission.readmit(this, node).whenComplete((good, problem) -> returned(node, problem)),
                 new Loops());

@@ -113,6 +113,11 @@ public final class FleetLoop {
         return table;
     }
 
+    /** Returns the table that this loop has adopted last, without catching up. No watcher runs. */
+    public RoutingTable adoptedTable() {
+        return table;
+    }
+
     /** Whether another table was published since this one. No watcher runs. */
     public boolean isOutdated(RoutingTable used) {
         return state.table() != used;
@@ -294,11 +299,6 @@ public final class FleetLoop {
     /** Runs a task in this loop after a delay, and logs what it throws. */
     public void after(long nanos, Runnable task) {
         Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), nanos, TimeUnit.NANOSECONDS);
-    }
-
-    /** The Redis Cluster behind the table; null for plain servers. */
-    public @Nullable ClusterFeed cluster() {
-        return cluster;
     }
 
     /** The router's options. */

@@ -61,12 +61,12 @@ final class HealthChecks implements AutoCloseable {
             } else if (asked.add(node.id())) {
                 connection.send(ping(node));
                 connection.maintain();
-                if (loop.cluster() == null) {
+                if (!loop.adoptedTable().isCluster()) {
                     primaries.check(connection, false);
                 }
             }
         }
-        if (loop.cluster() == null) {
+        if (!loop.adoptedTable().isCluster()) {
             // The target of a move gets no command whose refusal would show a failover.
             loop.table().joining().forEach(node -> primaries.check(loop.to(node), false));
         }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ReplicaSet {
+    private static final ThreadLocal<ReplicaSet> PER_THREAD = ThreadLocal.withInitial(ReplicaSet::new);
 
     private static final Comparator<Member> BY_RECENCY =
             Comparator.comparingLong(entry -> entry.missing() == Member.Missing.ALL ? -1 : entry.since());
@@ -210,5 +211,10 @@ public final class ReplicaSet {
             }
         }
         return primary < present;
+    }
+
+    /** Returns this thread's reusable instance. Its content is valid until the next {@code load}. */
+    public static ReplicaSet threadLocal() {
+        return PER_THREAD.get();
     }
 }

@@ -32,7 +32,7 @@ public final class RoutingTable {
     private final List<Node> activeNext;
     private final boolean holds;
     private final boolean overdue;
-    private final boolean cluster;
+    private final @Nullable ClusterFeed cluster;
 
     private RoutingTable(
             Revision revision,
@@ -42,7 +42,7 @@ public final class RoutingTable {
             Set<String> out,
             Set<String> returning,
             boolean overdue,
-            boolean cluster) {
+            @Nullable ClusterFeed cluster) {
         this.cluster = cluster;
         this.topology = placement.topology();
         this.revision = revision;
@@ -53,7 +53,7 @@ public final class RoutingTable {
         this.moving = moving;
         this.membership = membership;
         // A primary of a cluster can get its first keys before the router learns of its slots.
-        List<Node> reached = cluster ? topology.nodes() : active;
+        List<Node> reached = isCluster() ? topology.nodes() : active;
         this.serving = membership == null ? reached : membership.serving();
         this.activeNext = moving == null ? reached : activeIn(moving.after().topology());
         this.holds = revision.deadline().isPresent();
@@ -65,12 +65,12 @@ public final class RoutingTable {
     }
 
     /** A table in which no node is out. */
-    static RoutingTable of(Revision revision, boolean cluster) {
+    static RoutingTable of(Revision revision, @Nullable ClusterFeed cluster) {
         return plain(revision.version(), Placement.of(revision.topology()), cluster)
                 .then(revision);
     }
 
-    private static RoutingTable plain(long version, Placement placement, boolean cluster) {
+    private static RoutingTable plain(long version, Placement placement, @Nullable ClusterFeed cluster) {
         return new RoutingTable(
                 Revision.of(version, placement.topology()), placement, null, null, Set.of(), Set.of(), false, cluster);
     }
@@ -174,6 +174,16 @@ public final class RoutingTable {
 
     /** Whether the nodes are the primaries of a Redis Cluster. */
     public boolean isCluster() {
+        return cluster != null;
+    }
+
+    /**
+     * Returns the Redis Cluster that this table describes; null for standalone servers.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    public @Nullable ClusterFeed cluster() {
         return cluster;
     }
 

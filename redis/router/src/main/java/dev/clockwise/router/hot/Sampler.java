@@ -2,7 +2,6 @@ package dev.clockwise.router.hot;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.Planner;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
@@ -20,26 +19,26 @@ public final class Sampler {
     public static final int GAP = 64;
 
     private final FleetLoop loop;
-    private final Planner planner;
+
     private final KeySamples samples;
     private int left = GAP;
 
     /** The sampler of one event loop. */
-    public Sampler(FleetLoop loop, Planner planner, KeySamples samples) {
+    public Sampler(FleetLoop loop, KeySamples samples) {
         this.loop = loop;
-        this.planner = planner;
+
         this.samples = samples;
     }
 
     /** Sees a command that was accepted. */
-    public void see(RoutingTable table, CommandSpec spec, Request request) {
+    public void see(Planner planner, CommandSpec spec, Request request) {
         if (--left == 0) {
-            sample(table, spec, request);
+            sample(planner, spec, request);
         }
     }
 
     /** Each key is a sample of its own. One that stood for all keys of a big command would look hot. */
-    private void sample(RoutingTable table, CommandSpec spec, Request request) {
+    private void sample(Planner planner, CommandSpec spec, Request request) {
         left = GAP;
         if (samples == KeySamples.NONE) {
             return;
@@ -49,12 +48,12 @@ public final class Sampler {
         List<byte[]> keys = spec.kind() == CommandKind.KEYLESS ? List.of() : planner.knownKeysOf(spec, request);
         KeySamples.Access access = spec.kind() != CommandKind.READ
                 ? KeySamples.Access.WRITE
-                : Query.isCacheable(spec) && !planner.isCopied(table, spec)
+                : Query.isCacheable(spec) && !planner.needsConfirmation(spec)
                         ? KeySamples.Access.CACHEABLE
                         : KeySamples.Access.READ;
         for (byte[] key : keys) {
-            Node node = planner.reader(table, key);
-            samples.add(key, access, node.isNone() ? Planner.ownerOf(table, key) : node, GAP);
+            Node node = planner.reader(key);
+            samples.add(key, access, node.isNone() ? Planner.ownerOf(planner.table(), key) : node, GAP);
         }
     }
 }

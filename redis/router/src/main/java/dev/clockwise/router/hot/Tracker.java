@@ -1,6 +1,7 @@
 package dev.clockwise.router.hot;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.InternalCommand;
@@ -8,7 +9,6 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.route.Redirect;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;

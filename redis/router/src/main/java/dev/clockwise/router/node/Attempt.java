@@ -59,4 +59,9 @@ public abstract class Attempt extends Call {
     protected final @Nullable Object sender() {
         return call.sender();
     }
+
+    @Override
+    protected final long blocksNanos() {
+        return call.blocksNanos();
+    }
 }

@@ -1,6 +1,11 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.catalog.LearnedCommands;
+import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.RedisCommands;
+import dev.clockwise.router.command.SharedParts;
+import dev.clockwise.router.command.session.Clients;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
@@ -11,13 +16,15 @@ import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationMeter;
-import dev.clockwise.router.replication.ScriptCatalog;
+import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.replication.Supervisor;
+import dev.clockwise.router.replication.routing.ReplicaPolicy;
 import dev.clockwise.router.route.FailoverPolicy;
 import dev.clockwise.router.route.Holds;
 import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.router.route.Planner;
-import dev.clockwise.router.route.ReplicaPolicy;
+import dev.clockwise.router.standalone.TrackingGuard;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
 import java.time.Duration;
@@ -31,6 +38,9 @@ public final class RedisRouter implements AutoCloseable {
 
     private final Clients clients = new Clients();
     private final ReplicationMeter replication = new ReplicationMeter();
+    private final BackendSelector backends;
+    private final Supervisor supervisor;
+    private final @Nullable NearCache nearCache;
     private final SharedParts shared;
 
     /**
@@ -62,15 +72,12 @@ public final class RedisRouter implements AutoCloseable {
         fleet = Fleet.start(source, environment, options, standIns, Incarnation::check);
         FleetLoop first = fleet.controlLoop();
         learned = LearnedCommands.learning(first);
-        ScriptCatalog wrappedScripts = new ScriptCatalog();
-        Scripts scripts = new Scripts(first, fleet.table(), wrappedScripts);
-        first.watch(scripts);
-        first.loop().execute(scripts::start);
+        backends = new BackendSelector(fleet, policy);
         first.watch(standIns.watcherOfMoves(first, fleet.table()));
         TrackingGuard guard = new TrackingGuard(first);
         first.watch(guard);
         first.loop().execute(() -> guard.changed(first.table()));
-        Supervisor supervisor = new Supervisor(fleet, source, replication);
+        supervisor = new Supervisor(fleet, source, replication);
         first.watch(supervisor);
         first.loop().execute(() -> supervisor.changed(first.table()));
         NearCache cache = near == null ? null : new NearCache(first, fleet.table(), policy, near);
@@ -78,27 +85,20 @@ public final class RedisRouter implements AutoCloseable {
             first.watch(cache);
             first.loop().execute(() -> cache.changed(first.table()));
         }
-        shared = new SharedParts(
-                learned,
-                scripts,
-                wrappedScripts,
-                clients,
-                fleet.waits(),
-                replication,
-                supervisor::readStore,
-                samples,
-                cache);
+        nearCache = cache;
+        shared = new SharedParts(learned, clients, fleet.waits(), samples);
     }
 
     /** Makes the part that serves the clients of one event loop. */
     public RedisCommands commands(FleetLoop loop, Admission admission) {
-        Planner planner = new Planner(loop, policy, admission.compatibility().together());
-        return new RedisCommands(loop, planner, admission, shared);
+        Replicator replicator = new Replicator(loop, replication, supervisor::readStore);
+        MultiKeyRule rule = admission.compatibility().together();
+        return new RedisCommands(loop, backends.forLoop(loop, rule, replicator, nearCache), admission, shared);
     }
 
     /** Its near cache; null if it has none. */
     public @Nullable NearCache nearCache() {
-        return shared.nearCache();
+        return nearCache;
     }
 
     /** The node that serves reads of a key by this table; {@link Node#NONE} if none does. */

@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Objects;
 
 /** Loads the Lua resources of this package. Stateless. */
@@ -19,15 +16,6 @@ public final class LuaSource {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceAll("(?m)^ *(--.*)?\\R|^ +", "");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Returns the name by which a server caches a script. */
-    public static String sha1(byte[] script) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(script));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Java offers no SHA-1", e);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.replication;
 
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.node.InternalCommand;
@@ -17,7 +18,7 @@ public final class NodeScript {
 
     private static final int VERSION_DIGITS = 19;
     private static final byte[] SOURCE = text(source());
-    private static final byte[] SHA = text(LuaSource.sha1(SOURCE));
+    private static final byte[] SHA = text(Sha1.hex(SOURCE));
     private static final byte[] EVAL = InternalCommand.bytes("EVAL");
     private static final byte[] EVALSHA = InternalCommand.bytes("EVALSHA");
     private static final byte[] NO_KEYS = {'0'};

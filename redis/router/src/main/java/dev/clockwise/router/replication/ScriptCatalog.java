@@ -1,5 +1,6 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.fence.Sha1;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,11 +48,11 @@ public final class ScriptCatalog {
 
     /** Returns the wrapped form of a script, and remembers it. */
     public Wrapped wrap(byte[] script) {
-        String clientSha = LuaSource.sha1(script);
+        String clientSha = Sha1.hex(script);
         Wrapped wrapped = find(clientSha);
         if (wrapped == null || wrapped.text().length == 0) {
             byte[] text = ScriptWrapper.wrap(script, clientSha);
-            wrapped = new Wrapped(clientSha, LuaSource.sha1(text), text);
+            wrapped = new Wrapped(clientSha, Sha1.hex(text), text);
             add(wrapped);
         }
         return wrapped;

@@ -10,12 +10,11 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The errors for keys that must be at one node and are not. */
-final class CrossNodeErrors {
+public final class CrossNodeErrors {
     private static final int SHOWN_BYTES = 64;
 
     private static final int SHOWN_KEYS = 4;
@@ -42,20 +41,8 @@ final class CrossNodeErrors {
                 + ", or use a pipeline without MULTI (redis-py: transaction=False)" + MANUAL);
     }
 
-    /** For the keys of one command in a Redis Cluster, with the slot of each. */
-    static RefusedException inSlots(CommandSpec spec, Request request, KeyPositions keys, IntUnaryOperator slot) {
-        return new RefusedException("CROSSSLOT keys of '" + spec.name() + "' are in several slots ("
-                + listed(request, keys, i -> " in " + slot.applyAsInt(i))
-                + "): give them the same {tag}, or send a command for each");
-    }
-
-    /** For a command whose keys are not in the slot of its transaction. */
-    static RefusedException inTransaction(CommandSpec spec, int pinned, int other) {
-        return new RefusedException("CROSSSLOT a transaction has one slot, " + pinned + ", and a key of '" + spec.name()
-                + "' is in " + other + ": give them the same {tag}");
-    }
-
-    private static String listed(Request request, KeyPositions keys, IntFunction<String> place) {
+    /** Lists the first keys of a request, each followed by its place. */
+    public static String listed(Request request, KeyPositions keys, IntFunction<String> place) {
         return IntStream.range(0, Math.min(SHOWN_KEYS, keys.size()))
                 .mapToObj(i -> shown(request, keys.argument(i)) + place.apply(i))
                 .collect(Collectors.joining(

@@ -2,12 +2,11 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.hash.HashedPart;
-import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.wire.command.CommandKind;
@@ -30,18 +29,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place that gives a key its node. The table says who owns the key, and the {@link KeyPolicy} says who serves it
- * now. A request that cannot be served gets a {@link RefusedException}, and one that must wait for a move gets a
- * {@link HeldException}. Used in one event loop.
+ * Groups the keys of a request and selects their nodes under one routing table. The table says who owns a key, and the
+ * {@link KeyPolicy} says who serves it now. A request that cannot be served gets a {@link RefusedException}, and one that must
+ * wait gets a {@link HeldException}.
+ *
+ * <p>This class has the rules for standalone servers. Other backends override those in which they differ. Not thread-safe.
  */
-public final class Planner {
+public class Planner {
     /** What a client gets if no node owns a key. */
     public static final String NO_OWNER =
             "NODEDOWN no node has a weight above 0, so no key has an owner: give one a weight";
 
-    private static final int[] UNCUT = {};
-
     private final FleetLoop loop;
+    private final RoutingTable table;
     private final KeyPolicy policy;
     private final MultiKeyRule rule;
 
@@ -51,15 +51,20 @@ public final class Planner {
     /** Room for one key, so that usual keys need no allocation. */
     private final byte[] scratch = new byte[4 << 10];
 
-    /** The planner of one event loop. */
-    public Planner(FleetLoop loop, KeyPolicy policy, MultiKeyRule rule) {
+    /** Creates the planner of one table in one event loop. */
+    public Planner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
         this.loop = loop;
+        this.table = table;
         this.policy = policy;
         this.rule = rule;
     }
 
+    public final RoutingTable table() {
+        return table;
+    }
+
     /** The common case: one key, and its owner serves. Returns that owner, or null if the request needs a {@link #plan}. */
-    public @Nullable Node onlyOwner(RoutingTable table, CommandSpec spec, Request request) {
+    public final @Nullable Node onlyOwner(CommandSpec spec, Request request) {
         int argument = spec.onlyKey();
         if (argument == 0) {
             return null;
@@ -69,57 +74,46 @@ public final class Planner {
         return policy.ownerServes(table, owner, key, request.length(argument)) ? owner : null;
     }
 
-    /** Turns a request into parts. The request stays the caller's. */
-    public Plan plan(RoutingTable table, CommandSpec spec, Request request) {
-        return plan(table, spec, request, Node.NONE);
-    }
-
-    /** The same for a replicated read that {@code failed} has left unanswered. Its keys go to another copy if one exists. */
-    public Plan plan(RoutingTable table, CommandSpec spec, Request request, Node failed) {
+    /** Splits a request into parts. The caller keeps its reference to the request. */
+    public final Plan plan(CommandSpec spec, Request request) {
         if (spec.treatment() == Treatment.EVERY) {
             return new Plan(
-                    everyNode(table).stream()
+                    everyNode().stream()
                             .map(node -> whole(node, request, List.of()))
                             .toList(),
-                    spec.gather(),
-                    UNCUT);
+                    spec.gather());
         }
-        List<Route.To> routes = routes(
-                table,
-                spec,
-                request,
-                isCopied(table, spec) || spec.kind() != CommandKind.READ ? KeyPolicy.Use.WRITE : KeyPolicy.Use.READ);
-        Membership membership = table.membership();
-        for (int i = 0; membership != null && !failed.isNone() && i < routes.size(); i++) {
-            if (routes.get(i).node().equals(failed)) {
-                routes.set(
-                        i,
-                        new Route.To(
-                                ReplicaPolicy.otherReader(membership, copy(request, keys.argument(i)), failed), null));
-            }
-        }
-        if (spec.treatment() != Treatment.SPLIT) {
-            requireTogether(table, spec, request, routes, rule);
-        } else if (table.isCluster() ? !areInOneSlot(request) : !areAtOneNode(routes)) {
-            return cut(table, spec, request, routes);
-        }
-        Node node = routes.isEmpty() ? anyNode() : routes.get(0).node();
-        return new Plan(List.of(whole(node, request, routes)), Gather.NONE, UNCUT);
+        boolean plainRead = spec.kind() == CommandKind.READ && !needsConfirmation(spec);
+        return plan(spec, request, routes(spec, request, plainRead ? KeyPolicy.Use.READ : KeyPolicy.Use.WRITE), rule);
     }
 
-    /** Whether a command's keys go from their primary to their replicas: it may write, or it is a quorum read. */
-    public boolean isCopied(RoutingTable table, CommandSpec spec) {
-        return table.membership() != null
-                && spec.kind() != CommandKind.KEYLESS
-                && (spec.kind() != CommandKind.READ
-                        || (loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM
-                                && spec.treatment() != Treatment.ELEMENT_SCAN));
+    /** Splits a request by the routes that {@link #routes} has just returned for it. */
+    protected final Plan plan(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule by) {
+        if (spec.treatment() != Treatment.SPLIT) {
+            requireTogether(spec, request, routes, by);
+        } else if (!areInOneGroup(request, routes)) {
+            return cut(spec, request, routes);
+        }
+        Node node = routes.isEmpty() ? anyNode() : routes.get(0).node();
+        return new Plan(List.of(whole(node, request, routes)), Gather.NONE);
+    }
+
+    /** Returns whether other nodes must confirm the result of a command. Such a command is neither cached nor rerouted. */
+    public boolean needsConfirmation(CommandSpec spec) {
+        return false;
+    }
+
+    /** Returns whether a command that blocks at a node since an earlier version may stay there. */
+    public boolean mayStayBlocked(Node node, List<byte[]> blockedKeys, long sentVersion) {
+        // A move waits for each connection to take its new name, which a blocked connection cannot do.
+        return !(table.isMoving() && sentVersion < table.version())
+                && blockedKeys.stream().allMatch(key -> serves(node, key, KeyPolicy.Use.STAY));
     }
 
     /** The node at which a blocking command waits. */
-    public Node blockingNode(RoutingTable table, CommandSpec spec, Request request) {
-        List<Route.To> routes = routes(table, spec, request, KeyPolicy.Use.STAY);
-        requireTogether(table, spec, request, routes, rule);
+    public final Node blockingNode(CommandSpec spec, Request request) {
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.STAY);
+        requireTogether(spec, request, routes, rule);
         return routes.isEmpty() ? anyNode() : routes.get(0).node();
     }
 
@@ -129,73 +123,63 @@ public final class Planner {
      * @param pinned the transaction's node so far; null if it has none
      * @return {@code pinned} if the command has no key
      */
-    public @Nullable Node transactionNode(
-            RoutingTable table, CommandSpec spec, Request request, @Nullable Node pinned) {
-        if (isAnywhere(table, spec)) {
+    public @Nullable Node transactionNode(CommandSpec spec, Request request, @Nullable Node pinned) {
+        if (isAnywhere(spec)) {
             return pinned;
         }
-        List<Route.To> routes = routes(table, spec, request, KeyPolicy.Use.STAY);
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.STAY);
         if (routes.isEmpty()) {
             return pinned;
         }
-        requireTogether(table, spec, request, routes, MultiKeyRule.SAME_NODE);
+        requireTogether(spec, request, routes, MultiKeyRule.SAME_NODE);
         Node node = routes.get(0).node();
-        if (pinned != null && !table.isCluster() && !pinned.id().equals(node.id())) {
+        if (pinned != null && !pinned.id().equals(node.id())) {
             throw CrossNodeErrors.inTransaction(table, spec, pinned, node);
         }
         return node;
     }
 
     /** The parts of one command in a transaction that is split by node; null if any node can carry it out. */
-    public @Nullable Plan transactionPlan(RoutingTable table, CommandSpec spec, Request request) {
-        List<Route.To> routes = routes(table, spec, request, KeyPolicy.Use.STAY);
-        if (routes.isEmpty()) {
-            return null;
-        }
-        if (spec.treatment() == Treatment.SPLIT && !areAtOneNode(routes)) {
-            return cut(table, spec, request, routes);
-        }
-        requireTogether(table, spec, request, routes, MultiKeyRule.SAME_NODE);
-        return new Plan(List.of(whole(routes.get(0).node(), request, routes)), Gather.NONE, UNCUT);
+    public final @Nullable Plan transactionPlan(CommandSpec spec, Request request) {
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.STAY);
+        return routes.isEmpty() ? null : plan(spec, request, routes, MultiKeyRule.SAME_NODE);
     }
 
-    /** Whether any node can carry out a command that names a channel. A cluster passes each message to all its nodes. */
-    public static boolean isAnywhere(RoutingTable table, CommandSpec spec) {
-        return table.isCluster() && spec.name().equals("publish");
-    }
-
-    /** Refuses a command of a transaction whose keys are not in the slot of its first key. Only a cluster needs that. */
-    public void requireSlotOf(byte[] first, CommandSpec spec, Request request) {
-        findKeys(spec, request);
-        if (keys.size() > 0 && slot(request, 0) != slot(first)) {
-            throw CrossNodeErrors.inTransaction(spec, slot(first), slot(request, 0));
-        }
-    }
-
-    /** The slot of a key in a Redis Cluster. */
-    public static int slot(byte[] key) {
-        return slot(key, key.length);
-    }
-
-    private static int slot(byte[] key, int length) {
-        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, length);
-    }
-
-    private int slot(Request request, int key) {
-        return slot(key(request, keys.argument(key)), request.length(keys.argument(key)));
-    }
-
-    private boolean areInOneSlot(Request request) {
-        for (int i = 1; i < keys.size(); i++) {
-            if (slot(request, i) != slot(request, 0)) {
-                return false;
-            }
-        }
+    /** Returns whether a transaction may be split into one transaction for each node. */
+    public boolean maySplitTransactions() {
         return true;
     }
 
+    /** Returns whether every node delivers every published message, so that subscribers must choose one source. */
+    public boolean broadcastsMessages() {
+        return false;
+    }
+
+    /** Returns whether a node can still be the source of broadcast messages. */
+    public boolean isMessageSource(Node node) {
+        return table.has(Endpoint.of(node));
+    }
+
+    /** Returns whether any node can execute a command although it names a channel. */
+    public final boolean isAnywhere(CommandSpec spec) {
+        return broadcastsMessages() && spec.name().equals("publish");
+    }
+
+    /** Refuses a command that may not share a transaction with this key, even if both are at one node. */
+    public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {}
+
+    /** Returns whether SCAN, KEYS and RANDOMKEY show a key that a node has. It may be left over from an earlier topology. */
+    public boolean isListed(Node node, byte[] key) {
+        return serves(node, key, KeyPolicy.Use.READ);
+    }
+
+    /** Returns a number that changes when scans must restart although the servers are the same. All routers agree on it. */
+    public long cursorEpoch() {
+        return table.topology().epoch();
+    }
+
     /** The node for all keys of a transaction, after the table has changed; null if they are no longer together. */
-    public @Nullable Node transactionNode(RoutingTable table, List<byte[]> named) {
+    public @Nullable Node transactionNode(List<byte[]> named) {
         List<Route.To> routes = new ArrayList<>(named.size());
         for (byte[] key : named) {
             routes.add(served(policy.route(table, require(table.placement().owner(key)), key, KeyPolicy.Use.STAY)));
@@ -204,16 +188,21 @@ public final class Planner {
     }
 
     /** Lets a command that may touch any key wait during the switch. */
-    public static void awaitSwitch(RoutingTable table) {
+    public final void awaitSwitch() {
         if (table.isSwitching()) {
             throw table.isOverdue() ? new RefusedException(Holds.OVERDUE) : new HeldException();
         }
     }
 
     /** Whether this node, at this address, serves a key now. */
-    public boolean serves(RoutingTable table, Node node, byte[] key, KeyPolicy.Use use) {
+    public final boolean serves(Node node, byte[] key, KeyPolicy.Use use) {
+        return servesUnder(table, node, key, use);
+    }
+
+    /** Like {@link #serves}, under a later table. */
+    public final boolean servesUnder(RoutingTable later, Node node, byte[] key, KeyPolicy.Use use) {
         return !ReservedKeys.has(key)
-                && Endpoint.of(server(table, policy, key, use)).equals(Endpoint.of(node));
+                && Endpoint.of(server(later, policy, key, use)).equals(Endpoint.of(node));
     }
 
     /** The node that serves a key now; {@link Node#NONE} if none does. Thread-safe. */
@@ -230,11 +219,14 @@ public final class Planner {
         Membership membership = table.membership();
         return membership == null || membership.isCalm()
                 ? table.placement().owner(name)
-                : ReplicaPolicy.primary(membership, name);
+                : ReplicaSet.threadLocal()
+                        .load(membership, name)
+                        .channelHolder()
+                        .node();
     }
 
     /** Copies of a request's keys, or of its channels. */
-    public List<byte[]> keysOf(CommandSpec spec, Request request) {
+    public final List<byte[]> keysOf(CommandSpec spec, Request request) {
         findKeys(spec, request);
         List<byte[]> copies = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
@@ -244,7 +236,7 @@ public final class Planner {
     }
 
     /** Like {@link #keysOf}; none if they cannot be known. */
-    public List<byte[]> knownKeysOf(CommandSpec spec, Request request) {
+    public final List<byte[]> knownKeysOf(CommandSpec spec, Request request) {
         try {
             return keysOf(spec, request);
         } catch (RefusedException unknown) {
@@ -253,39 +245,31 @@ public final class Planner {
     }
 
     /** The node that serves a key's reads now; {@link Node#NONE} if none does. */
-    public Node reader(RoutingTable table, byte[] key) {
+    public final Node reader(byte[] key) {
         return server(table, policy, key, KeyPolicy.Use.READ);
     }
 
     /** A node for a command without keys. */
-    public Node anyNode() {
+    public final Node anyNode() {
         return require(loop.any());
     }
 
     /** All nodes that serve keys: at least one. */
-    public static List<Node> everyNode(RoutingTable table) {
+    public List<Node> everyNode() {
         if (table.active().isEmpty()) {
             throw new RefusedException(NO_OWNER);
         }
-        Membership membership = table.membership();
-        if (membership != null && (table.serving().isEmpty() || membership.isBehind())) {
-            throw new RefusedException(
-                    "TRYAGAIN this router knows no node that is in sync: nothing was done; see its log");
-        }
+
         return table.serving();
     }
 
     /** Like {@link #everyNode}, for a command that must reach every key. */
-    public static List<Node> nodesWithAllKeys(RoutingTable table) {
-        Membership membership = table.membership();
-        if (membership != null && membership.mayLackCopies()) {
-            throw new RefusedException("TRYAGAIN some keys may have no in-sync copy, and this command needs all keys:"
-                    + " nothing was done; see clockwise topology show");
-        }
-        return everyNode(table);
+    public List<Node> nodesWithAllKeys() {
+
+        return everyNode();
     }
 
-    private void findKeys(CommandSpec spec, Request request) {
+    protected final void findKeys(CommandSpec spec, Request request) {
         int unused = spec.treatment() == Treatment.CHANNEL ? spec.channels(request, keys) : spec.keys(request, keys);
         String error = keys.error();
         if (error != null) {
@@ -294,13 +278,13 @@ public final class Planner {
     }
 
     /** The route of each key. Each is hashed once. */
-    private List<Route.To> routes(RoutingTable table, CommandSpec spec, Request request, KeyPolicy.Use use) {
+    protected final List<Route.To> routes(CommandSpec spec, Request request, KeyPolicy.Use use) {
         if (spec.treatment() == Treatment.CHANNEL) {
-            return List.of(new Route.To(require(channelNode(table, spec, request)), null));
+            return List.of(new Route.To(require(channelNode(spec, request)), null));
         }
         findKeys(spec, request);
         if (keys.size() == 0 && spec.isScript()) {
-            awaitSwitch(table);
+            awaitSwitch();
         }
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
@@ -316,7 +300,7 @@ public final class Planner {
     }
 
     /** The node of a command on a channel. A notification goes to its key's owner, because subscribers hear no other node. */
-    public Node channelNode(RoutingTable table, CommandSpec spec, Request request) {
+    public final Node channelNode(CommandSpec spec, Request request) {
         findKeys(spec, request);
         byte[] channel = copy(request, keys.argument(0));
         byte[] key = spec.name().equals("publish")
@@ -333,7 +317,7 @@ public final class Planner {
     }
 
     /** An array that begins with the key. It is valid until the next call. */
-    private byte[] key(Request request, int argument) {
+    protected final byte[] key(Request request, int argument) {
         int length = request.length(argument);
         byte[] key = length <= scratch.length ? scratch : new byte[length];
         request.frame().getBytes(request.start(argument), key, 0, length);
@@ -353,17 +337,11 @@ public final class Planner {
         return node;
     }
 
-    private void requireTogether(
-            RoutingTable table, CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule by) {
-        if (table.isCluster()) {
-            if (routes.size() > 1 && !areInOneSlot(request)) {
-                throw CrossNodeErrors.inSlots(spec, request, keys, key -> slot(request, key));
-            }
-        } else if (routes.size() > 1
+    /** Refuses a request whose keys may not be used in one command. */
+    protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule by) {
+        if (routes.size() > 1
                 && !(areAtOneNode(routes)
-                        && (by == MultiKeyRule.SAME_NODE
-                                || table.active().size() == 1
-                                || haveOneTag(table, request)))) {
+                        && (by == MultiKeyRule.SAME_NODE || table.active().size() == 1 || haveOneTag(request)))) {
             throw CrossNodeErrors.inCommand(
                     table,
                     spec,
@@ -382,13 +360,13 @@ public final class Planner {
         return true;
     }
 
-    private boolean haveOneTag(RoutingTable table, Request request) {
-        byte[] first = hashedPart(table, copy(request, keys.argument(0)));
+    private boolean haveOneTag(Request request) {
+        byte[] first = hashedPart(copy(request, keys.argument(0)));
         return IntStream.range(1, keys.size())
-                .allMatch(i -> Arrays.equals(first, hashedPart(table, copy(request, keys.argument(i)))));
+                .allMatch(i -> Arrays.equals(first, hashedPart(copy(request, keys.argument(i)))));
     }
 
-    private static byte[] hashedPart(RoutingTable table, byte[] key) {
+    private byte[] hashedPart(byte[] key) {
         if (!table.placement().hasPositions()) {
             return key;
         }
@@ -396,21 +374,37 @@ public final class Planner {
         return Arrays.copyOfRange(key, part.offset(), part.offset() + part.length());
     }
 
-    /** For each node, the same command with only the keys that it serves. A cluster needs one for each slot. */
-    private Plan cut(RoutingTable table, CommandSpec spec, Request request, List<Route.To> routes) {
-        Map<Object, List<Integer>> keysOfNode = new LinkedHashMap<>();
+    /** Returns whether the keys of the current request are in one {@link #group}. */
+    protected boolean areInOneGroup(Request request, List<Route.To> routes) {
+        return areAtOneNode(routes);
+    }
+
+    /** Returns the group of the current request's key at an index. A command such as MGET is split into one part for each group. */
+    protected Object group(Request request, int key, Node node) {
+        return node.id();
+    }
+
+    /** Returns what errors call the groups, in the plural. */
+    protected String groupName() {
+        return "nodes";
+    }
+
+    /** Returns the positions of the current request's keys. */
+    protected final KeyPositions keys() {
+        return keys;
+    }
+
+    /** Builds the same command for each group, with only that group's keys. */
+    private Plan cut(CommandSpec spec, Request request, List<Route.To> routes) {
+        Map<Object, List<Integer>> keysByGroup = new LinkedHashMap<>();
         for (int key = 0; key < routes.size(); key++) {
-            keysOfNode
-                    .computeIfAbsent(
-                            table.isCluster()
-                                    ? slot(request, key)
-                                    : routes.get(key).node().id(),
-                            id -> new ArrayList<>())
+            keysByGroup
+                    .computeIfAbsent(group(request, key, routes.get(key).node()), id -> new ArrayList<>())
                     .add(key);
         }
         List<Plan.Part> parts = new ArrayList<>();
         int[] partOfKey = new int[routes.size()];
-        for (List<Integer> its : keysOfNode.values()) {
+        for (List<Integer> its : keysByGroup.values()) {
             List<Route.To> itsRoutes = new ArrayList<>(its.size());
             ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(32 + 64 * its.size());
             RespWriter out = new RespWriter(frame, RespWriter.RESP2)
@@ -425,7 +419,7 @@ public final class Planner {
             }
             parts.add(part(itsRoutes.get(0).node(), frame, itsRoutes));
         }
-        return new Plan(parts, spec.gather(), partOfKey);
+        return new Plan(parts, spec.gather(), partOfKey, groupName());
     }
 
     private static Plan.Part whole(Node node, Request request, List<Route.To> routes) {
@@ -444,5 +438,13 @@ public final class Planner {
 
     private static byte[] copy(Request request, int argument) {
         return ByteBufUtil.getBytes(request.frame(), request.start(argument), request.length(argument));
+    }
+
+    /** Refuses SELECT of any database other than 0. */
+    public static void requireDatabaseZero(Request select) {
+        if (!select.is(1, "0")) {
+            throw new RefusedException(
+                    "ERR SELECT is allowed for database 0 only: the router's nodes have one keyspace; use /0 and a key prefix");
+        }
     }
 }

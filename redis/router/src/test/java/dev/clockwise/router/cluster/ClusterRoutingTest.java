@@ -11,9 +11,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.Router;
+import dev.clockwise.router.cluster.routing.SlotPlanner;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
-import dev.clockwise.router.route.Planner;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -81,7 +81,7 @@ class ClusterRoutingTest {
     void connect() throws IOException {
         do {
             tag = "{t" + tags++ + "}";
-        } while (Planner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
+        } while (SlotPlanner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
         slot = new Slots(tag, source, target);
         client = fleet.talk();
     }
@@ -306,7 +306,7 @@ class ClusterRoutingTest {
     /** A node that a move has just removed answers so, until the router has read the cluster again. */
     @Test
     void aCommandOutlastsANodeThatKnowsNoOwner() throws IOException {
-        int number = Planner.slot(tag.getBytes(StandardCharsets.UTF_8));
+        int number = SlotPlanner.slot(tag.getBytes(StandardCharsets.UTF_8));
         long before = number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=");
         ask(source, "CLUSTER DELSLOTS " + number);
         send(client, "INCR #n");

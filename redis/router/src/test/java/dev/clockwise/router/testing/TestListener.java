@@ -1,6 +1,8 @@
 package dev.clockwise.router.testing;
 
 import dev.clockwise.router.client.ClientChannel;
+import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
@@ -8,8 +10,6 @@ import dev.clockwise.router.hot.KeySamples;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Descriptors;
 import dev.clockwise.router.node.Memory;
-import dev.clockwise.router.redis.Admission;
-import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;

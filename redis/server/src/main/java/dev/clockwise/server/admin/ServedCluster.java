@@ -1,8 +1,8 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.inspect.OldValues;
+import dev.clockwise.router.command.session.Clients;
 import dev.clockwise.router.fleet.Fleet;
-import dev.clockwise.router.redis.Clients;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.front.Refusals;

@@ -1,11 +1,11 @@
 package dev.clockwise.server.document;
 
 import dev.clockwise.Topology;
+import dev.clockwise.router.command.session.Users;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.hot.NearCacheOptions;
-import dev.clockwise.router.redis.Users;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;

@@ -1,11 +1,11 @@
 package dev.clockwise.server.front;
 
 import dev.clockwise.router.client.ClientChannel;
+import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.command.RedisCommands;
+import dev.clockwise.router.command.session.Users;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.redis.Admission;
-import dev.clockwise.router.redis.RedisCommands;
 import dev.clockwise.router.redis.RedisRouter;
-import dev.clockwise.router.redis.Users;
 import dev.clockwise.wire.Limits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;

@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.redis.Compatibility;
+import dev.clockwise.router.command.Compatibility;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.redis.Users;
+import dev.clockwise.router.command.session.Users;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;

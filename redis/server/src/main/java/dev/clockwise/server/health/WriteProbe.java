@@ -3,13 +3,13 @@ package dev.clockwise.server.health;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.cluster.routing.SlotPlanner;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.OwnCall;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.route.Planner;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ final class WriteProbe {
 
         static {
             for (int suffix = 1, found = 0; found < SUFFIXES.length; suffix++) {
-                int slot = Planner.slot(InternalCommand.bytes(KEY_PREFIX + suffix));
+                int slot = SlotPlanner.slot(InternalCommand.bytes(KEY_PREFIX + suffix));
                 found += SUFFIXES[slot] == 0 ? 1 : 0;
                 SUFFIXES[slot] = suffix;
             }
@@ -107,7 +107,7 @@ final class WriteProbe {
     private String keyAt(Node node) {
         List<Position> slots = node.points();
         return KEY_PREFIX
-                + (loop.cluster() == null
+                + (!loop.adoptedTable().isCluster()
                         ? 0
                         : SlotKeys.SUFFIXES[
                                 (int) slots.get(ThreadLocalRandom.current().nextInt(slots.size()))

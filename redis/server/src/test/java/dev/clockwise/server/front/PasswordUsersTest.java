@@ -3,7 +3,7 @@ package dev.clockwise.server.front;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.redis.Users.Verdict;
+import dev.clockwise.router.command.session.Users.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,250 @@
+package dev.clockwise.router.backend;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.resp.Value;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Sends each command to the nodes that the planner selects, and releases their replies as they arrive. Implementations override
+ * the steps in which they differ. Not thread-safe.
+ */
+public abstract class AbstractBackend implements Backend {
+    private static final int SCAN_PAGE_SIZE = 1000;
+
+    protected final FleetLoop loop;
+    protected final RoutingTable table;
+    protected final Scripts scripts;
+    private final Planner planner;
+
+    protected AbstractBackend(FleetLoop loop, Planner planner, Scripts scripts) {
+        this.loop = loop;
+        this.table = planner.table();
+        this.planner = planner;
+        this.scripts = scripts;
+    }
+
+    @Override
+    public final Planner planner() {
+        return planner;
+    }
+
+    @Override
+    public RedirectPolicy redirects() {
+        return RedirectPolicy.NONE;
+    }
+
+    @Override
+    public boolean supports(CommandSpec spec) {
+        return spec.treatment() != Treatment.REFUSED;
+    }
+
+    @Override
+    public boolean requiresEmptyPipeline(Treatment treatment) {
+        return false;
+    }
+
+    @Override
+    public boolean mayReorderReads() {
+        return false;
+    }
+
+    @Override
+    public void checkLimits(Command command) {}
+
+    @Override
+    public boolean tryExecute(Command command) {
+        if (command.treatment() != Treatment.KEYED || !command.failedAt().isNone()) {
+            return false;
+        }
+        Node owner = planner.onlyOwner(command.spec(), command.request());
+        if (owner == null) {
+            return false;
+        }
+        sendToOwner(command, owner);
+        return true;
+    }
+
+    /** Sends a command with a single key. This common case needs no plan, and the call takes the request's own frame. */
+    protected void sendToOwner(Command command, Node owner) {
+        write(command, owner, new Relay(command, owner, command.request().frame()));
+    }
+
+    @Override
+    public final void send(Command command, ReplyJoiner joiner) {
+        switch (command.treatment()) {
+            case KEYED, SPLIT -> sendKeyed(command, joiner);
+            case EVERY -> broadcast(command, joiner);
+            case ANY, CHANNEL -> sendPlan(command, plan(command), joiner);
+            default -> throw new IllegalArgumentException(command.spec().name() + " cannot be sent by a plan");
+        }
+    }
+
+    /** Sends a command with any number of keys. */
+    protected void sendKeyed(Command command, ReplyJoiner joiner) {
+        sendPlan(command, plan(command), joiner);
+    }
+
+    /** Sends a command to every node. */
+    protected void broadcast(Command command, ReplyJoiner joiner) {
+        scripts.record(command.spec(), command.request());
+        switch (command.spec().name()) {
+            case "script|kill", "function|kill" -> kill(command, plan(command), joiner);
+            default -> sendPlan(command, plan(command), joiner);
+        }
+    }
+
+    protected final Plan plan(Command command) {
+        return planner.plan(command.spec(), command.request());
+    }
+
+    /** Sends each part to its node. The client's reply waits for all parts, and for their follow-up work. */
+    protected final void sendPlan(Command command, Plan plan, ReplyJoiner joiner) {
+        Plan.Part first = plan.parts().get(0);
+        if (plan.join() == Gather.NONE
+                && plan.parts().size() == 1
+                && first.followUps().isEmpty()) {
+            write(command, first.node(), new Relay(command, first.node(), first.frame()));
+            return;
+        }
+        JoinedReply joined = joinedReply(command, plan, joiner);
+        for (int i = 0; i < plan.parts().size(); i++) {
+            Plan.Part part = plan.parts().get(i);
+            CompletableFuture<NodeConnection> sent = new CompletableFuture<>();
+            part.followUps().forEach(followUp -> joined.waitFor(sent.thenCompose(followUp::after)));
+            write(command, part.node(), partCall(command, part, joined, i));
+            sent.complete(command.session().connection(part.node()));
+        }
+    }
+
+    /** Returns the call for one part of a joined reply. */
+    protected Call partCall(Command command, Plan.Part part, JoinedReply joined, int index) {
+        return joined.call(index, part.frame(), isRead(command.spec()));
+    }
+
+    private static JoinedReply joinedReply(Command command, Plan plan, ReplyJoiner joiner) {
+        return new JoinedReply(
+                command.pending(),
+                replies -> joiner.join(command.spec(), plan, replies, command.client()),
+                plan.parts().size());
+    }
+
+    /** A command for every node changes something if its reply is only an acknowledgement. */
+    private static boolean isRead(CommandSpec spec) {
+        return spec.treatment() == Treatment.EVERY
+                ? spec.gather() != Gather.FIRST && spec.gather() != Gather.ANY
+                : spec.kind() == CommandKind.READ;
+    }
+
+    /** Stops a script. That needs new connections, because the script may block a shared one. */
+    private void kill(Command command, Plan plan, ReplyJoiner joiner) {
+        command.session().awaitReplies();
+        JoinedReply joined = joinedReply(command, plan, joiner);
+        for (int i = 0; i < plan.parts().size(); i++) {
+            Plan.Part part = plan.parts().get(i);
+            NodeConnection connection =
+                    loop.exclusive(part.node(), RedisProtocol.CONTROL).forClient();
+            connection.send(
+                    joined.call(i, part.frame(), false).countedAs(command.spec().kind()));
+            connection.close();
+        }
+    }
+
+    @Override
+    public final void sendRead(Command command, Node node, Call call) {
+        CommandKind kind = command.spec().kind();
+        if (kind != CommandKind.READ && kind != CommandKind.KEYLESS) {
+            throw new IllegalArgumentException(command.spec().name() + " may write keys: use send");
+        }
+        write(command, node, call);
+    }
+
+    @Override
+    public final Function<ScanCursor, CompletableFuture<List<Value>>> scanner(ClientContext client, Node node) {
+        NodeConnection connection = client.session().connection(node);
+        return cursor -> InternalCommand.send(connection, cursor.nextCommand(SCAN_PAGE_SIZE))
+                .thenApply(cursor::advance);
+    }
+
+    /** Writes a call to the shared connection of a node. */
+    protected void write(Command command, Node node, Call call) {
+        ClientSession session = command.session();
+        CommandSpec spec = command.spec();
+        session.send(session.connection(node), call.countedAs(spec.kind()).markedIf(spec.isScript()));
+    }
+
+    /** Retries a command that was not sent, if its route may have changed. Returns false if the client must get the failure. */
+    protected boolean onFailure(Command command, Node node, Failure failure) {
+        return failure.kind() == Failure.Kind.DOWN && loop.isOutdated(table) && command.retryOnce(failure, Node.NONE);
+    }
+
+    @Override
+    public void sendBlocking(Command command, DedicatedConnection connection, Call call) {
+        connection.transport().send(call.countedAs(command.spec().kind()));
+    }
+
+    @Override
+    public void sendTransaction(Command exec, List<TransactionPart> parts) {
+        for (TransactionPart part : parts) {
+            NodeConnection connection = transport(part.connection());
+            connection.send(
+                    part.queueCall().apply(InternalCommand.frame("MULTI")).countedAs(CommandKind.KEYLESS));
+            for (QueuedCommand queued : part.commands()) {
+                connection.send(part.queueCall()
+                        .apply(frameOf(queued))
+                        .countedAs(queued.spec().kind()));
+            }
+            exec.session().send(connection, part.execCall().countedAs(CommandKind.KEYLESS));
+        }
+    }
+
+    /** Returns the frame that is sent for a command of a transaction. */
+    protected ByteBuf frameOf(QueuedCommand queued) {
+        return Unpooled.wrappedBuffer(queued.frame());
+    }
+
+    /** Returns the underlying connection, which only backends may use. */
+    protected static NodeConnection transport(DedicatedConnection connection) {
+        return connection.transport();
+    }
+
+    /** A whole command at one node. */
+    private final class Relay extends RelayedCall {
+        private final Command command;
+        private final Node node;
+
+        Relay(Command command, Node node, ByteBuf frame) {
+            super(command.pending(), frame, isRead(command.spec()));
+            this.command = command;
+            this.node = node;
+        }
+
+        @Override
+        protected void failed(Failure failure) {
+            if (!onFailure(command, node, failure)) {
+                super.failed(failure);
+            }
+        }
+    }
+}

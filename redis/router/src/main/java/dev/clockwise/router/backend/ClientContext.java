@@ -1,0 +1,103 @@
+package dev.clockwise.router.backend;
+
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.resp.RespWriter;
+import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** A client as backends and commands see it. It outlives the backends that serve it. Used in the event loop of its session. */
+public abstract class ClientContext {
+
+    /** State that a backend keeps for a client. */
+    public interface Attachment {
+        /** Returns the memory that counts toward the client's limit. */
+        default long heldBytes() {
+            return 0;
+        }
+
+        /** Is called when fewer of the client's commands are unanswered. */
+        default void onProgress() {}
+    }
+
+    private final ClientSession session;
+    private Attachment[] attachments = {};
+    private long lastCommand;
+    private long lastWrite;
+
+    protected ClientContext(ClientSession session) {
+        this.session = session;
+    }
+
+    /** Queues another attempt of a command that was not executed, or only reads. The caller keeps its reference to the request. */
+    public abstract void retry(Command command);
+
+    /** Executes the client's held commands, unless they could overtake commands in flight. */
+    public abstract void resume();
+
+    /** Returns whether the client has watched keys. */
+    public abstract boolean isWatching();
+
+    public final ClientSession session() {
+        return session;
+    }
+
+    /** Returns the attachment of a type, which is created on first use. */
+    public final <T extends Attachment> T attachment(Class<T> type, Function<ClientContext, T> factory) {
+        for (Attachment attachment : attachments) {
+            if (type.isInstance(attachment)) {
+                return type.cast(attachment);
+            }
+        }
+        T created = factory.apply(this);
+        attachments = Arrays.copyOf(attachments, attachments.length + 1);
+        attachments[attachments.length - 1] = created;
+        return created;
+    }
+
+    /** Returns the memory that the client's state occupies. */
+    public long heldBytes() {
+        long bytes = 0;
+        for (Attachment attachment : attachments) {
+            bytes += attachment.heldBytes();
+        }
+        return bytes;
+    }
+
+    /** Notifies the attachments that fewer commands are unanswered. */
+    public final void onProgress() {
+        for (Attachment attachment : attachments) {
+            attachment.onProgress();
+        }
+    }
+
+    final long nextNumber(CommandKind kind) {
+        lastCommand++;
+        if (kind != CommandKind.READ) {
+            lastWrite = lastCommand;
+        }
+        return lastCommand;
+    }
+
+    /** Returns the sequence number of the last command. */
+    public final long lastCommand() {
+        return lastCommand;
+    }
+
+    /** Returns the sequence number of the last command that was not a read. */
+    public final long lastWrite() {
+        return lastWrite;
+    }
+
+    /** Encodes values in the client's protocol. */
+    public final ByteBuf writing(Consumer<RespWriter> values) {
+        return session.protocol().write(values);
+    }
+
+    /** Returns the client's RESP version. */
+    public final int version() {
+        return session.protocol().version();
+    }
+}

@@ -1,0 +1,170 @@
+package dev.clockwise.router.backend;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.ConnectionId;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.OwnCall;
+import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.resp.Value;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A connection that a transaction, a blocking command or subscribers use exclusively. It may outlive a routing table. Its holder
+ * can manage the state of the connection, but can write keys only through a {@link Backend}. Used in one event loop.
+ */
+public final class DedicatedConnection {
+    private static final Pattern CONTROL_COMMANDS = Pattern.compile("(?i)[ps]?(un)?subscribe|ping|xrevrange");
+
+    private final FleetLoop loop;
+    private final NodeConnection connection;
+    private boolean reusable = true;
+
+    /** Completes when no CLIENT UNBLOCK for this connection is in flight. */
+    private CompletableFuture<?> unblocking = CompletableFuture.completedFuture(null);
+
+    private DedicatedConnection(FleetLoop loop, NodeConnection connection) {
+        this.loop = loop;
+        this.connection = connection;
+    }
+
+    /** Borrows a connection from the pool. The caller must release, close or abort it. */
+    public static DedicatedConnection borrow(ClientSession session, Node node) {
+        FleetLoop loop = session.loop();
+        return new DedicatedConnection(loop, loop.pool().borrow(node, session.protocol()));
+    }
+
+    /** Opens a connection for subscriptions. */
+    public static DedicatedConnection forSubscriptions(
+            FleetLoop loop, Node node, boolean singleClient, PushListener listener) {
+        NodeConnection connection = loop.exclusive(node, RedisProtocol.RESP3);
+        connection.listen(listener);
+        return new DedicatedConnection(loop, singleClient ? connection.forClient() : connection);
+    }
+
+    NodeConnection transport() {
+        return connection;
+    }
+
+    public Node node() {
+        return connection.node();
+    }
+
+    public boolean isClosed() {
+        return connection.isClosed();
+    }
+
+    /** Returns whether the connection is neither ready nor closed. */
+    public boolean isConnecting() {
+        return !connection.isReady() && !connection.isClosed();
+    }
+
+    /** Returns a future that completes when the connection is ready or has failed. */
+    public CompletableFuture<Void> connectNow() {
+        return connection.connectNow();
+    }
+
+    /** Puts the current topology version into the connection's name. A mover waits for that. */
+    public void rename() {
+        connection.rename();
+    }
+
+    /** Sends a subscription command, PING or XREVRANGE. */
+    public CompletableFuture<Value> sendControl(String command, byte[]... arguments) {
+        if (!CONTROL_COMMANDS.matcher(command).matches()) {
+            throw new IllegalArgumentException(command + " must be sent through the backend");
+        }
+        return InternalCommand.send(
+                connection,
+                Stream.concat(Stream.of(InternalCommand.bytes(command)), Stream.of(arguments))
+                        .toArray(byte[][]::new));
+    }
+
+    /** Sends a client's WATCH. */
+    public void watch(ClientSession session, Call watch) {
+        session.send(connection, watch.countedAs(CommandKind.KEYLESS));
+    }
+
+    /** Ends the watch, releases the connection, and then runs an action. */
+    public void unwatch(Runnable then) {
+        connection.send(new OwnCall(
+                InternalCommand.frame("UNWATCH"),
+                reply -> {
+                    releaseAfter(reply);
+                    then.run();
+                },
+                failure -> {
+                    abort();
+                    then.run();
+                }));
+        rename();
+    }
+
+    /** Changes the RESP version. The connection does not return to the pool afterwards. */
+    public void switchProtocol(int version) {
+        reusable = false;
+        connection.send(new OwnCall(
+                InternalCommand.frame("HELLO", Integer.toString(version)), reply -> {}, failure -> abort()));
+    }
+
+    /** Sends CLIENT UNBLOCK for connections to one node, and aborts those that cannot be unblocked. */
+    public static CompletableFuture<Void> unblock(FleetLoop loop, List<DedicatedConnection> blocked) {
+        Node node = blocked.get(0).node();
+        boolean nodeHasLeft = loop.shared(node).isEmpty();
+        NodeConnection control = nodeHasLeft ? loop.exclusive(node, RedisProtocol.CONTROL) : loop.to(node);
+        blocked.forEach(each -> each.unblockThrough(control));
+        if (nodeHasLeft) {
+            control.close();
+        }
+        return Stages.all(blocked.stream().map(each -> each.unblocking).toList());
+    }
+
+    private void unblockThrough(NodeConnection control) {
+        ConnectionId id = connection.id();
+        if (id != null) {
+            unblocking = InternalCommand.send(control, "CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
+                    .whenComplete((done, problem) -> {
+                        if (problem != null
+                                && !InternalCommand.Failed.of(problem).error().startsWith("BUSY ")) {
+                            abort(); // an error is better than waiting forever
+                        }
+                    });
+        } else if (connection.isReady()) {
+            abort();
+        }
+    }
+
+    /** Returns the connection to the pool as soon as no CLIENT UNBLOCK can reach its next user. */
+    public CompletableFuture<?> release() {
+        return unblocking.whenComplete((done, problem) -> loop.pool().giveBack(connection));
+    }
+
+    /** Returns the connection to the pool, or closes it if the last reply leaves its state unknown. */
+    public void releaseAfter(ByteBuf lastReply) {
+        if (reusable && !RedisProtocol.isError(lastReply)) {
+            loop.pool().giveBack(connection);
+        } else {
+            close();
+        }
+    }
+
+    /** Closes the connection when its calls have their replies. */
+    public void close() {
+        connection.close();
+    }
+
+    /** Closes the connection at once, and fails its calls. */
+    public void abort() {
+        connection.abort();
+    }
+}

@@ -1,0 +1,32 @@
+package dev.clockwise.router.backend;
+
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+
+/** A command between MULTI and EXEC, with its keys or channels. */
+public record QueuedCommand(
+        @SuppressWarnings("ArrayRecordComponent") byte[] frame, CommandSpec spec, List<byte[]> keys) {
+
+    /** Creates a command from a copy of a frame, and releases the frame. */
+    public static QueuedCommand of(ByteBuf frame, CommandSpec spec, List<byte[]> keys) {
+        byte[] bytes = ByteBufUtil.getBytes(frame);
+        frame.release();
+        return new QueuedCommand(bytes, spec, List.copyOf(keys));
+    }
+
+    /** Parses the command again. The caller owns the result. */
+    public Request request() {
+        List<Value> words = ((Value.Values) ValueParser.parse(Unpooled.wrappedBuffer(frame))).values();
+        return RequestReader.request(
+                ByteBufAllocator.DEFAULT,
+                words.stream().map(word -> ((Value.Text) word).bytes()).toArray(byte[][]::new));
+    }
+}

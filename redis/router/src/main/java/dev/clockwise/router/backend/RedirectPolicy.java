@@ -1,0 +1,65 @@
+package dev.clockwise.router.backend;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.Failure;
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what follows a redirect of a blocking command, transaction or subscription. The defaults describe nodes that never
+ * redirect. An instance belongs to one event loop, and outlives routing tables.
+ */
+public interface RedirectPolicy {
+    RedirectPolicy NONE = new RedirectPolicy() {};
+
+    /** Returns the redirect in an error reply; null if the client must receive the error. */
+    default @Nullable Redirect parse(String error) {
+        return null;
+    }
+
+    /** Returns the redirect in a reply; null if it has none. */
+    default @Nullable Redirect parse(ByteBuf reply) {
+        return null;
+    }
+
+    /** Returns the redirect that stands for a failed call; null if the client must receive the failure. */
+    default @Nullable Redirect after(Failure failure, boolean readOnly) {
+        return null;
+    }
+
+    /** Returns the node for the next attempt of a command: the target of its last redirect, or else the owner. */
+    default Node target(Command command, Node owner) {
+        return owner;
+    }
+
+    /**
+     * Schedules the next attempt of a command that is its client's only one in flight.
+     *
+     * @param blockedNanos how long the last attempt has waited for an element
+     * @return false if the command must fail
+     */
+    default boolean scheduleRetry(Command command, Redirect redirect, Node from, long blockedNanos, Runnable retry) {
+        return false;
+    }
+
+    /**
+     * Schedules a reply that makes the client repeat a watched transaction, which the router cannot repeat.
+     *
+     * @return false if the client's consecutive attempts have exhausted the wait for a failover
+     */
+    default boolean scheduleClientRetry(ClientContext client, Redirect redirect, Node from, Runnable reply) {
+        return false;
+    }
+
+    /** Records that a transaction was not redirected, which ends a series of {@link #scheduleClientRetry} calls. */
+    default void onTransactionAccepted(ClientContext client) {}
+
+    /** Requests a new topology, because a node has redirected a subscription. */
+    default void refreshTopology(Node from) {}
+
+    /** Returns how long a redirected command may wait for a failover. */
+    default Duration failoverWait() {
+        return Duration.ZERO;
+    }
+}

@@ -1,0 +1,104 @@
+package dev.clockwise.router.cluster.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.AbstractBackend;
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.backend.DedicatedConnection;
+import dev.clockwise.router.backend.RedirectPolicy;
+import dev.clockwise.router.backend.TransactionPart;
+import dev.clockwise.router.catalog.ScriptPolicy;
+import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.wire.command.Gather;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** The backend for Redis Cluster. Clients see neither redirects nor cluster mode. Not thread-safe. */
+public final class ClusterBackend extends AbstractBackend {
+
+    /** A promoted replica has its primary's functions, and a copy would race with FUNCTION LOAD. */
+    public static final ScriptPolicy SCRIPT_POLICY = new ScriptPolicy() {
+        @Override
+        public boolean inheritsFunctions(RoutingTable before, RoutingTable now, Node node) {
+            return now.isActive(node) && !before.uses(node);
+        }
+    };
+
+    private final ClusterRedirects redirects;
+    private final Function<ClientContext, SlotCalls> newSlotCalls;
+
+    public ClusterBackend(FleetLoop loop, SlotPlanner planner, Scripts scripts) {
+        super(loop, planner, scripts);
+        this.redirects = new ClusterRedirects(loop, Objects.requireNonNull(table.cluster()));
+        this.newSlotCalls = client -> new SlotCalls(client, redirects, scripts);
+    }
+
+    @Override
+    public RedirectPolicy redirects() {
+        return redirects;
+    }
+
+    /** A command for whole shards would overtake a redirected command. */
+    @Override
+    public boolean requiresEmptyPipeline(Treatment treatment) {
+        return SlotCalls.isForShard(treatment);
+    }
+
+    @Override
+    protected void write(Command command, Node node, Call call) {
+        if (command.spec().gather() == Gather.INFO) {
+            super.write(command, node, call); // INFO reports the nodes that answer, so it never waits for a failover
+        } else {
+            command.client().attachment(SlotCalls.class, newSlotCalls).send(planner(), command, node, call);
+        }
+    }
+
+    @Override
+    protected void broadcast(Command command, ReplyJoiner joiner) {
+        if (command.spec().name().equals("info")) {
+            super.broadcast(
+                    command,
+                    (spec, plan, replies, client) -> asStandalone(client, joiner.join(spec, plan, replies, client)));
+        } else {
+            super.broadcast(command, joiner);
+        }
+    }
+
+    private static ByteBuf asStandalone(ClientContext client, ByteBuf reply) {
+        if (!(ValueParser.parse(reply) instanceof Value.Text info)) {
+            return reply;
+        }
+        reply.release();
+        return client.writing(out -> out.text(info.toString()
+                .replace("_mode:cluster", "_mode:standalone")
+                .replace("cluster_enabled:1", "cluster_enabled:0")));
+    }
+
+    @Override
+    public void sendBlocking(Command command, DedicatedConnection connection, Call call) {
+        redirects.sendAskingIfNeeded(command, transport(connection));
+        super.sendBlocking(command, connection, call);
+    }
+
+    @Override
+    public void sendTransaction(Command exec, List<TransactionPart> parts) {
+        for (TransactionPart part : parts) {
+            NodeConnection connection = transport(part.connection());
+            part.commands()
+                    .forEach(queued ->
+                            scripts.loadAhead(connection, queued.spec(), Unpooled.wrappedBuffer(queued.frame())));
+            redirects.sendAskingIfNeeded(exec, connection);
+        }
+        super.sendTransaction(exec, parts);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.clockwise.router.cluster.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.Redirect;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.node.Endpoint;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consecutive redirects of one call.
+ *
+ * @param sinceNanos the time of the first redirect
+ * @param namedNode the node that the last redirect names; null if the next attempt goes to the slot's owner
+ */
+record RedirectState(
+        long sinceNanos, int count, Redirect last, @Nullable Node namedNode) {
+
+    /** Further redirects are followed with a delay, because an open slot can send a command in circles. */
+    private static final int MAX_IMMEDIATE_REDIRECTS = 5;
+
+    private static final Backoff BACKOFF = Backoff.ofMillis(1, 50);
+
+    /** Returns the node of the next attempt; null for the slot's owner. */
+    @Nullable
+    Node target(RoutingTable table) {
+        return namedNode != null && table.has(Endpoint.of(namedNode)) ? namedNode : null;
+    }
+
+    /** Returns whether an attempt at the {@link #target} needs {@code ASKING}. */
+    boolean needsAsking() {
+        return last.kind() == Redirect.Kind.ASK;
+    }
+
+    long delayNanos() {
+        return BACKOFF.delayNanos(namedNode != null ? count - MAX_IMMEDIATE_REDIRECTS : count);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.clockwise.router.command;
+
+import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.channels.SubscriptionHub;
+import dev.clockwise.router.command.aggregate.Modules;
+import dev.clockwise.router.command.aggregate.NodeSettings;
+import dev.clockwise.router.command.aggregate.ReplyJoins;
+import dev.clockwise.router.command.aggregate.SlowLog;
+import dev.clockwise.router.command.blocking.BlockingCommands;
+import dev.clockwise.router.command.scan.ElementScans;
+import dev.clockwise.router.command.scan.KeyListing;
+import dev.clockwise.router.command.session.LocalCommands;
+import dev.clockwise.router.command.session.RedisClient;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Gather;
+
+/** Passes each command to the code for its subject. Used in one event loop. */
+final class CommandDispatcher {
+    private final LocalCommands local;
+    private final BlockingCommands blocking;
+    private final SubscriptionHub hub;
+    private final KeyListing listing = new KeyListing();
+
+    CommandDispatcher(LocalCommands local, BlockingCommands blocking, SubscriptionHub hub) {
+        this.local = local;
+        this.blocking = blocking;
+        this.hub = hub;
+    }
+
+    /** Serves a command, or throws if it is held or refused. The caller keeps its reference to the request. */
+    void dispatch(RedisClient client, Command command, Backend backend) {
+        switch (command.treatment()) {
+            case KEYED, SPLIT, ANY, CHANNEL -> backend.send(command, ReplyJoins::join);
+            case EVERY -> atEveryNode(command, backend);
+            case SCAN -> listing.scan(command, backend);
+            case ELEMENT_SCAN -> ElementScans.send(command, backend);
+            case TRANSACTION -> client.transaction().serve(command, backend);
+            case BLOCKING -> blocking.serve(command, backend);
+            case SUBSCRIBE ->
+                client.subscriptions()
+                        .serve(hub, backend.planner().table(), command.spec(), command.request(), command.pending());
+            case LOCAL -> local.serve(client, command);
+            case REFUSED -> throw new RefusedException(command.spec().refusal());
+        }
+    }
+
+    private void atEveryNode(Command command, Backend backend) {
+        CommandSpec spec = command.spec();
+        // FIRST is for commands that change something, such as FLUSHALL and SCRIPT LOAD.
+        if (spec.gather() == Gather.FIRST || spec.name().equals("dbsize")) {
+            backend.planner().awaitSwitch();
+        }
+        switch (spec.name()) {
+            case "keys" -> listing.keys(command, backend);
+            case "randomkey" -> listing.randomKey(command, backend);
+            case "slowlog|get" -> SlowLog.get(command, backend);
+            case "module|list" -> Modules.list(command, backend);
+            case "config|get" -> {
+                if (!NodeSettings.tryAnswerLocally(command)) {
+                    backend.send(command, ReplyJoins::join);
+                }
+            }
+            case "config|set" -> NodeSettings.set(command, backend);
+            default -> backend.send(command, ReplyJoins::join);
+        }
+    }
+}

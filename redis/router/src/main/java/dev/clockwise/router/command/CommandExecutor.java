@@ -1,0 +1,161 @@
+package dev.clockwise.router.command;
+
+import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.command.session.RedisClient;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.MoveWaits;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.resp.Pieces;
+import dev.clockwise.wire.resp.Request;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Runs each attempt of a command against the current backend, and queues the commands that are held or must be retried.
+ *
+ * <p>While a command is queued, no further requests of its client are served. It continues only when the client's other commands
+ * have ended or are queued too. That preserves the client's order, and delays no other client. Used in one event loop.
+ */
+final class CommandExecutor {
+    private final FleetLoop loop;
+    private final Function<RoutingTable, Backend> backends;
+    private final CommandDispatcher dispatcher;
+    private final MoveWaits moveWaits;
+
+    /** The client that has waited longest is first. Its commands are in their order. */
+    private final Map<RedisClient, SortedSet<Command>> waiting = new LinkedHashMap<>();
+
+    CommandExecutor(
+            FleetLoop loop,
+            Function<RoutingTable, Backend> backends,
+            CommandDispatcher dispatcher,
+            MoveWaits moveWaits) {
+        this.loop = loop;
+        this.backends = backends;
+        this.dispatcher = dispatcher;
+        this.moveWaits = moveWaits;
+    }
+
+    /** Runs one attempt of a command, and takes the caller's reference to its request. */
+    void execute(RedisClient client, Command command, Backend backend) {
+        Request request = command.request();
+        boolean taken = false;
+        try {
+            taken = backend.tryExecute(command);
+            if (!taken) {
+                dispatcher.dispatch(client, command, backend);
+            }
+        } catch (HeldException held) {
+            if (command.heldAt().isEmpty() && backend.planner().table().holds()) {
+                command.heldAt(OptionalLong.of(loop.nanoTime()));
+            }
+            enqueue(client, command);
+            return;
+        } catch (RefusedException refused) {
+            client.transaction().spoil();
+            command.pending().error(refused.error());
+        } finally {
+            if (!taken) {
+                request.release();
+            }
+        }
+        if (command.firstFailure() == null) {
+            request.trim(); // the argument index of a request in flight does not count toward the memory limit
+        }
+        if (command.heldAt().isPresent()) {
+            moveWaits.add(loop.nanoTime() - command.heldAt().getAsLong());
+            command.heldAt(OptionalLong.empty());
+        }
+    }
+
+    /** See {@link RedisClient#retry}. */
+    void retry(RedisClient client, Command command) {
+        command.pending().removeGate();
+        enqueue(client, command);
+        resumeSoon(client);
+    }
+
+    private void enqueue(RedisClient client, Command command) {
+        if (command.pending().isDropped()) {
+            return;
+        }
+        command.request().frame().retain();
+        waiting.computeIfAbsent(client, absent -> new TreeSet<>(Comparator.comparingLong(Command::number)))
+                .add(command);
+        command.pending().whenDropped(() -> remove(client, command));
+        command.session().awaitReplies();
+    }
+
+    private void remove(RedisClient client, Command command) {
+        SortedSet<Command> queue = waiting.get(client);
+        if (queue != null && queue.remove(command)) {
+            command.request().release();
+            if (queue.isEmpty()) {
+                waiting.remove(client);
+            }
+        }
+    }
+
+    void resumeAll() {
+        List.copyOf(waiting.keySet()).forEach(this::resume);
+    }
+
+    /** Like {@link #resume}, in a task of its own. */
+    void resumeSoon(RedisClient client) {
+        if (isDue(client)) {
+            loop.loop().execute(() -> resume(client));
+        }
+    }
+
+    private boolean isDue(RedisClient client) {
+        SortedSet<Command> queue = waiting.isEmpty() ? null : waiting.get(client);
+        return queue != null && queue.size() == client.session().unanswered();
+    }
+
+    /** See {@link RedisClient#resume}. */
+    void resume(RedisClient client) {
+        Backend backend = backends.apply(loop.table());
+        if (!isDue(client)) {
+            return;
+        }
+        SortedSet<Command> queue = Objects.requireNonNull(waiting.remove(client));
+        client.session().memory().count(); // from here on the connections to the nodes hold them
+        int behind = queue.size();
+        for (Command command : queue) {
+            // A later command that is not in the queue may have been executed.
+            boolean overtaken = client.lastCommand() - command.number() != --behind
+                    && (!backend.mayReorderReads() || client.lastWrite() >= command.number());
+            Failure failure = command.firstFailure();
+            if (failure != null && overtaken) {
+                command.request().release();
+                command.pending().error(failure.error());
+            } else if (command.pending().isDropped() || waiting.containsKey(client)) {
+                enqueue(client, command);
+                command.request().release();
+            } else {
+                execute(client, command, backend);
+            }
+        }
+    }
+
+    /** Returns the memory of a client's queued commands. */
+    long bytes(RedisClient client) {
+        SortedSet<Command> queue = waiting.isEmpty() ? null : waiting.get(client);
+        return queue == null
+                ? 0
+                : queue.stream()
+                        .mapToLong(each -> Pieces.weight(each.request().frame()))
+                        .sum();
+    }
+}

@@ -1,0 +1,58 @@
+package dev.clockwise.router.command;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.catalog.LearnedCommands;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.ProtocolException;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Function;
+
+/** Judges a command that still waits for its connection when the table changes. In doubt it says no. Used in one event loop. */
+record RouteRevalidator(Function<RoutingTable, Backend> backends, LearnedCommands learned) implements FleetLoop.Routes {
+
+    @Override
+    public boolean lead(RoutingTable table, ByteBuf frame, Node node) {
+        ByteBuf bytes = frame.duplicate();
+        Request request = null;
+        try {
+            request = new RequestReader(Limits.DEFAULT).read(bytes);
+            return request != null
+                    && !bytes.isReadable()
+                    && lead(backends.apply(table).planner(), request, node);
+        } catch (ProtocolException | RefusedException unreadable) {
+            return false;
+        } finally {
+            if (request != null) {
+                request.release();
+            }
+        }
+    }
+
+    private boolean lead(Planner planner, Request request, Node node) {
+        CommandSpec spec = learned.table().find(request);
+        // Copies are arranged when a command is planned, and the older table may have had no replicas.
+        if (spec == null || planner.needsConfirmation(spec)) {
+            return false;
+        }
+        List<byte[]> keys = planner.keysOf(spec, request);
+        KeyPolicy.Use use = spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.STAY;
+        return switch (spec.treatment()) {
+            case EVERY, SCAN -> false;
+            case CHANNEL -> Endpoint.of(planner.channelNode(spec, request)).equals(Endpoint.of(node));
+            default ->
+                keys.isEmpty() ? !spec.isScript() : keys.stream().allMatch(key -> planner.serves(node, key, use));
+        };
+    }
+}

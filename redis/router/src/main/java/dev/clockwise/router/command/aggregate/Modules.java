@@ -1,0 +1,55 @@
+package dev.clockwise.router.command.aggregate;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Serves MODULE LIST: the modules that every node has, each with its lowest version. Stateless. */
+public final class Modules {
+
+    private Modules() {}
+
+    /** Asks by HELLO, which lists the same modules but needs no admin permission at the nodes. */
+    public static void list(Command command, Backend backend) {
+        List<Node> nodes = backend.planner().everyNode();
+        Broadcast.read(command, backend, nodes, () -> InternalCommand.frame("HELLO"), replies -> {
+            Map<String, Long> common = versions(replies[0]);
+            for (ByteBuf reply : replies) {
+                Map<String, Long> versions = versions(reply);
+                common.keySet().retainAll(versions.keySet());
+                common.replaceAll((name, version) -> Math.min(version, versions.getOrDefault(name, version)));
+            }
+            return command.client().writing(out -> {
+                out.array(common.size());
+                common.forEach((name, version) -> {
+                    out.map(4).blob("name").blob(name).blob("ver").integer(version);
+                    out.blob("path").blob("").blob("args").array(0); // arguments may contain secrets
+                });
+            });
+        });
+    }
+
+    private static Map<String, Long> versions(ByteBuf hello) {
+        Map<String, Long> versions = new TreeMap<>();
+        if (field(ValueParser.parse(hello), "modules") instanceof Value.Values modules) {
+            for (Value module : modules.values()) {
+                long version = field(module, "ver") instanceof Value.Number number ? number.number() : 0;
+                versions.put(field(module, "name").toString(), version);
+            }
+        }
+        return versions;
+    }
+
+    private static Value field(Value map, String name) {
+        List<Value> pairs = map instanceof Value.Values values ? values.values() : List.of();
+        int index = pairs.indexOf(new Value.Text(InternalCommand.bytes(name)));
+        return index < 0 ? new Value.Nothing() : pairs.get(index + 1);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.clockwise.router.command.session;
+
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.channels.Subscriptions;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.command.transaction.Transaction;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.wire.resp.RespWriter;
+
+/** What Redis keeps for a connection: user, name, transaction and subscriptions. Used in the event loop of its session. */
+public abstract class RedisClient extends ClientContext {
+    private final Transaction transaction;
+    private final Subscriptions subscriptions;
+    private String user = Users.DEFAULT_USER;
+    private String name = "";
+
+    protected RedisClient(ClientSession session, boolean splitTransactions, boolean exactSubscribers) {
+        super(session);
+        this.transaction = new Transaction(this, splitTransactions);
+        this.subscriptions = new Subscriptions(session, exactSubscribers);
+    }
+
+    public final Transaction transaction() {
+        return transaction;
+    }
+
+    public final Subscriptions subscriptions() {
+        return subscriptions;
+    }
+
+    /** Returns the user of the last successful login. */
+    public final String user() {
+        return user;
+    }
+
+    final void user(String loggedIn) {
+        user = loggedIn;
+    }
+
+    /** Returns the name that the client gave itself; empty if none. */
+    final String name() {
+        return name;
+    }
+
+    final void name(String chosen) {
+        name = chosen;
+    }
+
+    /** Changes the RESP version, also on the connection that watches keys for this client. */
+    final void switchProtocol(int version) {
+        if (version != version()) {
+            transaction.speak(version);
+            session().protocol(version == RespWriter.RESP3 ? RedisProtocol.RESP3 : RedisProtocol.RESP2);
+        }
+    }
+
+    @Override
+    public final boolean isWatching() {
+        return transaction.isWatching();
+    }
+
+    @Override
+    public long heldBytes() {
+        return super.heldBytes() + transaction.bytes() + subscriptions.bytes() + name.length();
+    }
+
+    /** Releases the state of a client that has disconnected. */
+    protected final void close() {
+        transaction.close();
+        subscriptions.leaveAll(() -> {});
+        name = "";
+    }
+}

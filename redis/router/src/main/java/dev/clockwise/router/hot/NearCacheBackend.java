@@ -1,0 +1,87 @@
+package dev.clockwise.router.hot;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.backend.DedicatedConnection;
+import dev.clockwise.router.backend.RedirectPolicy;
+import dev.clockwise.router.backend.TransactionPart;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.resp.Value;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Puts the near cache in front of any backend. Not thread-safe. */
+record NearCacheBackend(Backend delegate, NearReads reads) implements Backend {
+
+    @Override
+    public boolean tryExecute(Command command) {
+        if (reads.answerOrRecord(command, planner())) {
+            command.request().release();
+            return true;
+        }
+        return delegate.tryExecute(command);
+    }
+
+    @Override
+    public void sendTransaction(Command exec, List<TransactionPart> parts) {
+        reads.recordTransaction(exec, parts);
+        delegate.sendTransaction(exec, parts);
+    }
+
+    @Override
+    public Planner planner() {
+        return delegate.planner();
+    }
+
+    @Override
+    public RedirectPolicy redirects() {
+        return delegate.redirects();
+    }
+
+    @Override
+    public boolean supports(CommandSpec spec) {
+        return delegate.supports(spec);
+    }
+
+    @Override
+    public boolean requiresEmptyPipeline(Treatment treatment) {
+        return delegate.requiresEmptyPipeline(treatment);
+    }
+
+    @Override
+    public boolean mayReorderReads() {
+        return delegate.mayReorderReads();
+    }
+
+    @Override
+    public void send(Command command, ReplyJoiner joiner) {
+        delegate.send(command, joiner);
+    }
+
+    @Override
+    public void sendRead(Command command, Node node, Call call) {
+        delegate.sendRead(command, node, call);
+    }
+
+    @Override
+    public Function<ScanCursor, CompletableFuture<List<Value>>> scanner(ClientContext client, Node node) {
+        return delegate.scanner(client, node);
+    }
+
+    @Override
+    public void checkLimits(Command command) {
+        delegate.checkLimits(command);
+    }
+
+    @Override
+    public void sendBlocking(Command command, DedicatedConnection connection, Call call) {
+        delegate.sendBlocking(command, connection, call);
+    }
+}

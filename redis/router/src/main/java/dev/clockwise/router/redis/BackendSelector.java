@@ -1,0 +1,94 @@
+package dev.clockwise.router.redis;
+
+import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.catalog.ScriptPolicy;
+import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.cluster.routing.ClusterBackend;
+import dev.clockwise.router.cluster.routing.SlotPlanner;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.hot.NearCache;
+import dev.clockwise.router.hot.NearReads;
+import dev.clockwise.router.replication.Replicator;
+import dev.clockwise.router.replication.ScriptCatalog;
+import dev.clockwise.router.replication.routing.ReplicaPlanner;
+import dev.clockwise.router.replication.routing.ReplicatedBackend;
+import dev.clockwise.router.replication.routing.ReplicatedScriptPolicy;
+import dev.clockwise.router.replication.routing.ReplicatedScripts;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.standalone.StandaloneBackend;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the backend implementation for each routing table. Thread-safe. */
+final class BackendSelector {
+    private final KeyPolicy policy;
+    private final ScriptCatalog wrappedScripts = new ScriptCatalog();
+    private final Scripts scripts;
+
+    BackendSelector(Fleet fleet, KeyPolicy policy) {
+        this.policy = policy;
+        FleetLoop control = fleet.controlLoop();
+        this.scripts = new Scripts(control, fleet.table(), this::scriptPolicy);
+        control.watch(scripts);
+        control.loop().execute(scripts::start);
+    }
+
+    private enum Mode {
+        STANDALONE,
+        REPLICATED,
+        CLUSTER;
+
+        static Mode of(RoutingTable table) {
+            if (table.isCluster()) {
+                return CLUSTER;
+            }
+            return table.membership() == null ? STANDALONE : REPLICATED;
+        }
+    }
+
+    private ScriptPolicy scriptPolicy(RoutingTable table) {
+        return switch (Mode.of(table)) {
+            case STANDALONE -> ScriptPolicy.DEFAULT;
+            case REPLICATED -> new ReplicatedScriptPolicy(wrappedScripts);
+            case CLUSTER -> ClusterBackend.SCRIPT_POLICY;
+        };
+    }
+
+    /** Returns the function that gives one event loop the backend of a table. It must be called in that loop. */
+    Function<RoutingTable, Backend> forLoop(
+            FleetLoop loop, MultiKeyRule rule, Replicator replicator, @Nullable NearCache cache) {
+        ReplicatedScripts replicatedScripts = new ReplicatedScripts(loop, wrappedScripts);
+        Function<RoutingTable, Backend> factory = table -> switch (Mode.of(table)) {
+            case STANDALONE -> new StandaloneBackend(loop, new Planner(loop, table, policy, rule), scripts);
+            case REPLICATED ->
+                new ReplicatedBackend(
+                        loop, new ReplicaPlanner(loop, table, policy, rule), scripts, replicator, replicatedScripts);
+            case CLUSTER -> new ClusterBackend(loop, new SlotPlanner(loop, table, policy, rule), scripts);
+        };
+        return new LatestBackend(cache == null ? factory : factory.andThen(new NearReads(loop, cache)::wrap));
+    }
+
+    /** Reuses a backend until the table changes. */
+    private static final class LatestBackend implements Function<RoutingTable, Backend> {
+        private final Function<RoutingTable, Backend> factory;
+        private @Nullable RoutingTable table;
+        private @Nullable Backend backend;
+
+        LatestBackend(Function<RoutingTable, Backend> factory) {
+            this.factory = factory;
+        }
+
+        @Override
+        public Backend apply(RoutingTable wanted) {
+            if (backend == null || wanted != table) {
+                backend = factory.apply(wanted);
+                table = wanted;
+            }
+            return backend;
+        }
+    }
+}

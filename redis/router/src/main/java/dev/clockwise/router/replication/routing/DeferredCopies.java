@@ -1,0 +1,73 @@
+package dev.clockwise.router.replication.routing;
+
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.node.Attempt;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.replication.Replicator;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Replicates a transaction or a blocking command. Its keys are copied when all its calls have ended, just before the last call
+ * receives its result. Used in one event loop.
+ */
+final class DeferredCopies {
+    private final Replicator replicator;
+    private final Membership membership;
+    private final Command command;
+    private final List<PendingCopies.DeferredKey> copies = new ArrayList<>();
+    private int pendingCalls;
+    private boolean mayHaveRun;
+
+    DeferredCopies(Replicator replicator, Membership membership, Command command) {
+        this.replicator = replicator;
+        this.membership = membership;
+        this.command = command;
+    }
+
+    /**
+     * Returns the call to send in place of another. Track all calls before sending any.
+     *
+     * @param hasRun tells from the reply whether the keys must be copied
+     * @param unwrap returns the client's form of the reply, and reports the undeclared keys that scripts wrote
+     */
+    Call track(
+            NodeConnection connection,
+            Call call,
+            List<byte[]> keys,
+            Predicate<ByteBuf> hasRun,
+            BiFunction<ByteBuf, Consumer<byte[]>, ByteBuf> unwrap) {
+        Replicator.Run run = replicator.enter(connection, membership);
+        Consumer<byte[]> addKey = key -> copies.add(new PendingCopies.DeferredKey(run, key));
+        keys.forEach(addKey);
+        pendingCalls++;
+        return new Attempt(call) {
+            @Override
+            protected void answered(ByteBuf arrived) {
+                ByteBuf reply = unwrap.apply(arrived, addKey);
+                onCallEnded(hasRun.test(reply));
+                finish(reply);
+            }
+
+            @Override
+            protected void failed(Failure failure) {
+                onCallEnded(failure.kind() == Failure.Kind.UNKNOWN);
+                finish(failure);
+            }
+        };
+    }
+
+    private void onCallEnded(boolean callMayHaveRun) {
+        mayHaveRun |= callMayHaveRun;
+        if (--pendingCalls == 0 && mayHaveRun && !copies.isEmpty()) {
+            new PendingCopies(replicator, command, membership.version(), 0, false).copyInPages(copies.iterator());
+        }
+    }
+}

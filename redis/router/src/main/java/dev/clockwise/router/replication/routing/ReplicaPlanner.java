@@ -1,0 +1,85 @@
+package dev.clockwise.router.replication.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.router.route.Route;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import java.util.List;
+import java.util.Objects;
+
+/** The routing rules of a replicated ring, beyond those of the {@link ReplicaPolicy} for single keys. Not thread-safe. */
+public final class ReplicaPlanner extends Planner {
+    private final Membership membership;
+    private final boolean quorumReads;
+
+    public ReplicaPlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
+        super(loop, table, policy, rule);
+        this.membership = Objects.requireNonNull(table.membership());
+        this.quorumReads = loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM;
+    }
+
+    Membership membership() {
+        return membership;
+    }
+
+    /** The keys of a write or a quorum read are copied from their primary to their replicas. */
+    @Override
+    public boolean needsConfirmation(CommandSpec spec) {
+        return switch (spec.kind()) {
+            case KEYLESS -> false;
+            case READ -> quorumReads && spec.treatment() != Treatment.ELEMENT_SCAN;
+            case OVERWRITE, MODIFY, DELETE -> true;
+        };
+    }
+
+    /** Plans a read that a node has left unanswered. Its keys go to another in-sync copy if one exists. */
+    Plan planAvoiding(CommandSpec spec, Request request, Node failed) {
+        List<byte[]> keys = keysOf(spec, request);
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.READ);
+        for (int i = 0; i < routes.size(); i++) {
+            if (routes.get(i).node().equals(failed)) {
+                Holder other =
+                        ReplicaSet.threadLocal().load(membership, keys.get(i)).reader(membership, failed);
+                routes.set(i, new Route.To(other == null ? failed : other.node(), null));
+            }
+        }
+        return plan(spec, request, routes, MultiKeyRule.SAME_NODE);
+    }
+
+    /** A write must run under the version that it has announced to the primary. */
+    @Override
+    public boolean mayStayBlocked(Node node, List<byte[]> blockedKeys, long sentVersion) {
+        return sentVersion >= table().version() && super.mayStayBlocked(node, blockedKeys, sentVersion);
+    }
+
+    @Override
+    public List<Node> everyNode() {
+        List<Node> nodes = super.everyNode();
+        if (nodes.isEmpty() || membership.isBehind()) {
+            throw new RefusedException(
+                    "TRYAGAIN this router knows no node that is in sync: nothing was done; see its log");
+        }
+        return nodes;
+    }
+
+    @Override
+    public List<Node> nodesWithAllKeys() {
+        if (membership.mayLackCopies()) {
+            throw new RefusedException("TRYAGAIN some keys may have no in-sync copy, and this command needs all keys:"
+                    + " nothing was done; see clockwise topology show");
+        }
+        return everyNode();
+    }
+}

@@ -1,0 +1,306 @@
+package dev.clockwise.router.replication.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.backend.DedicatedConnection;
+import dev.clockwise.router.backend.QueuedCommand;
+import dev.clockwise.router.backend.TransactionPart;
+import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.client.JoinedReply;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.node.Call;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.replication.Replicator;
+import dev.clockwise.router.route.Plan;
+import dev.clockwise.router.standalone.StandaloneBackend;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/**
+ * The backend for standalone servers between which the router replicates. Every method that can send a write also arranges the
+ * copies of its keys. A failed read is retried at another copy. Not thread-safe.
+ */
+public final class ReplicatedBackend extends StandaloneBackend {
+
+    /** Reads of one key whose cost the client chooses, by a negative count. */
+    private static final Set<String> UNBOUNDED_READS = Set.of("srandmember", "hrandfield", "zrandmember");
+
+    private final ReplicaPlanner planner;
+    private final Membership membership;
+    private final Replicator replicator;
+    private final ReplicatedScripts wrappedScripts;
+
+    public ReplicatedBackend(
+            FleetLoop loop,
+            ReplicaPlanner planner,
+            Scripts scripts,
+            Replicator replicator,
+            ReplicatedScripts wrappedScripts) {
+        super(loop, planner, scripts);
+        this.planner = planner;
+        this.membership = planner.membership();
+        this.replicator = replicator;
+        this.wrappedScripts = wrappedScripts;
+    }
+
+    @Override
+    public boolean supports(CommandSpec spec) {
+        return super.supports(spec) || spec.name().equals("wait");
+    }
+
+    @Override
+    public boolean mayReorderReads() {
+        return true;
+    }
+
+    @Override
+    public boolean tryExecute(Command command) {
+        wrappedScripts.prepare(command, membership);
+        if (command.spec().name().equals("wait") && command.treatment() != Treatment.TRANSACTION) {
+            AckTracker.of(command.client()).serveWait(command);
+            command.request().release();
+            return true;
+        }
+        return super.tryExecute(command);
+    }
+
+    @Override
+    public void checkLimits(Command command) {
+        List<byte[]> unused = checkedKeys(command);
+    }
+
+    /** Returns the keys that must be copied, or refuses the command. */
+    private List<byte[]> checkedKeys(Command command) {
+        if (!planner.needsConfirmation(command.spec())) {
+            return List.of();
+        }
+        replicator.requireRoom();
+        List<byte[]> keys = planner.keysOf(command.spec(), command.request());
+        WriteLimits.check(command, keys, replicator, membership);
+        return keys;
+    }
+
+    @Override
+    protected void sendToOwner(Command command, Node owner) {
+        copyBehind(command, checkedKeys(command), key -> owner);
+        super.sendToOwner(command, owner);
+    }
+
+    @Override
+    protected void sendKeyed(Command command, ReplyJoiner joiner) {
+        List<byte[]> keys = checkedKeys(command);
+        Plan plan = command.failedAt().isNone()
+                ? plan(command)
+                : planner.planAvoiding(command.spec(), command.request(), command.failedAt());
+        if (ReplicatedScripts.isWrapped(command.spec())) {
+            sendScript(command, plan.parts().get(0), keys);
+        } else {
+            copyBehind(command, keys, plan::nodeOfKey);
+            sendPlan(command, plan, joiner);
+        }
+    }
+
+    /** Arranges the copies for a command that is sent next on the shared connections. */
+    private void copyBehind(Command command, List<byte[]> keys, IntFunction<Node> nodeOfKey) {
+        if (!keys.isEmpty()) {
+            PendingCopies copies = awaitCopies(command, keys.size());
+            for (int i = 0; i < keys.size(); i++) {
+                replicator.copyBehind(
+                        command.session().connection(nodeOfKey.apply(i)), membership, keys.get(i), copies);
+            }
+        }
+    }
+
+    private PendingCopies awaitCopies(Command command, int expected) {
+        return new PendingCopies(
+                replicator,
+                command,
+                membership.version(),
+                expected,
+                command.spec().kind() == CommandKind.READ);
+    }
+
+    private void sendScript(Command command, Plan.Part part, List<byte[]> keys) {
+        part.frame().release();
+        Node node = part.node();
+        write(
+                command,
+                node,
+                new ScriptCall(
+                        wrappedScripts,
+                        command,
+                        node,
+                        wrap(command.spec(), command.request()),
+                        copyBehindScript(command, node, keys),
+                        failure -> onFailure(command, node, failure)));
+    }
+
+    /** Like {@link #copyBehind}. The reply also waits for the undeclared keys, which the result must receive exactly once. */
+    private Consumer<List<byte[]>> copyBehindScript(Command command, Node node, List<byte[]> keys) {
+        if (!planner.needsConfirmation(command.spec())) {
+            return undeclared -> {};
+        }
+        NodeConnection connection = command.session().connection(node);
+        PendingCopies copies = awaitCopies(command, keys.size() + 1);
+        keys.forEach(key -> replicator.copyBehind(connection, membership, key, copies));
+        Replicator.Run run = replicator.enter(connection, membership);
+        return undeclared -> {
+            copies.copyInPages(wrappedScripts.copyable(table, node, undeclared).stream()
+                    .map(key -> new PendingCopies.DeferredKey(run, key))
+                    .iterator());
+            copies.copied(membership.section().tolerated());
+        };
+    }
+
+    private ReplicatedScripts.Rewritten wrap(CommandSpec spec, Request request) {
+        return wrappedScripts.rewrite(
+                spec, request, replicator.fullReplica(membership, planner.keysOf(spec, request)) != null);
+    }
+
+    @Override
+    protected void broadcast(Command command, ReplyJoiner joiner) {
+        CommandSpec spec = command.spec();
+        if (spec.kind() == CommandKind.DELETE) {
+            new ReplicatedFlush(command, planner, replicator).start();
+        } else if (spec.name().equals("script|exists")) {
+            Request request =
+                    RequestReader.request(ByteBufAllocator.DEFAULT, wrappedScripts.rewriteExists(command.request()));
+            try {
+                sendPlan(command, planner.plan(spec, request), joiner);
+            } finally {
+                request.release();
+            }
+        } else {
+            if (spec.name().equals("script|load")) {
+                wrappedScripts.load(command, table);
+            }
+            super.broadcast(command, joiner);
+        }
+    }
+
+    @Override
+    public void sendBlocking(Command command, DedicatedConnection connection, Call call) {
+        List<byte[]> keys = planner.needsConfirmation(command.spec())
+                ? planner.keysOf(command.spec(), command.request())
+                : List.of();
+        Call tracked = keys.isEmpty()
+                ? call
+                : new DeferredCopies(replicator, membership, command)
+                        .track(transport(connection), call, keys, this::hasUsedKeys, (reply, undeclared) -> reply);
+        super.sendBlocking(command, connection, tracked);
+    }
+
+    /** A blocking command that times out has changed nothing, but it has read its keys. */
+    private boolean hasUsedKeys(ByteBuf reply) {
+        boolean quorumReads = loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM;
+        return !RedisProtocol.isError(reply) && (quorumReads || !RedisProtocol.isNothing(reply));
+    }
+
+    @Override
+    public void sendTransaction(Command exec, List<TransactionPart> parts) {
+        DeferredCopies copies = new DeferredCopies(replicator, membership, exec);
+        super.sendTransaction(
+                exec, parts.stream().map(part -> track(exec, part, copies)).toList());
+    }
+
+    private TransactionPart track(Command exec, TransactionPart part, DeferredCopies copies) {
+        List<byte[]> keys = part.commands().stream()
+                .filter(queued -> planner.needsConfirmation(queued.spec()))
+                .flatMap(queued -> queued.keys().stream())
+                .toList();
+        boolean hasScript =
+                part.commands().stream().anyMatch(queued -> queued.spec().isScript());
+        Node node = part.connection().node();
+        Call tracked = copies.track(
+                transport(part.connection()),
+                part.execCall(),
+                keys,
+                reply -> !RedisProtocol.isNothing(reply),
+                (reply, undeclared) -> hasScript ? unwrap(exec, node, reply, undeclared) : reply);
+        return new TransactionPart(part.connection(), part.commands(), part.queueCall(), tracked);
+    }
+
+    private ByteBuf unwrap(Command exec, Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
+        List<byte[]> written = new ArrayList<>();
+        ByteBuf reply = wrappedScripts.unwrap(exec.client(), wrappedReply, true, written);
+        wrappedScripts.copyable(table, node, written).forEach(undeclared);
+        return reply;
+    }
+
+    @Override
+    protected ByteBuf frameOf(QueuedCommand queued) {
+        if (!ReplicatedScripts.isWrapped(queued.spec())) {
+            return super.frameOf(queued);
+        }
+        Request request = queued.request();
+        ByteBuf frame = wrap(queued.spec(), request).frame();
+        request.release();
+        return frame;
+    }
+
+    @Override
+    protected boolean onFailure(Command command, Node node, Failure failure) {
+        if (failure.kind() != Failure.Kind.OVERLOADED && mayFailOver(command)) {
+            command.request().restoreArguments();
+            return command.retryOnce(failure, node);
+        }
+        if (command.spec().kind() == CommandKind.READ && !failure.isTimeout()) {
+            return loop.isOutdated(table) && command.retryOnce(failure, Node.NONE);
+        }
+        return super.onFailure(command, node, failure);
+    }
+
+    /**
+     * Returns whether a read may go to another copy after a timeout. Its cost must be bounded by the size of its keys.
+     * Any other read may itself be what stalls its node, and would stall the next copy too.
+     */
+    private boolean mayFailOver(Command command) {
+        CommandSpec spec = command.spec();
+        return spec.kind() == CommandKind.READ
+                && !planner.needsConfirmation(spec)
+                && (command.treatment() == Treatment.SPLIT
+                        || (command.treatment() == Treatment.KEYED && spec.onlyKey() > 0))
+                && !UNBOUNDED_READS.contains(spec.name());
+    }
+
+    /** If a part of a split read fails, the whole command is planned again. */
+    @Override
+    protected Call partCall(Command command, Plan.Part part, JoinedReply joined, int index) {
+        if (command.treatment() != Treatment.SPLIT || !mayFailOver(command)) {
+            return super.partCall(command, part, joined, index);
+        }
+        command.request().frame().retain();
+        return new RelayedCall(command.pending(), part.frame(), true) {
+            @Override
+            protected void answered(ByteBuf reply) {
+                joined.put(index, reply);
+                command.request().release();
+            }
+
+            @Override
+            protected void failed(Failure failure) {
+                if (!joined.isCancelled() && onFailure(command, part.node(), failure)) {
+                    joined.cancel();
+                } else {
+                    joined.put(index, command.session().error(failure.error()));
+                }
+                command.request().release();
+            }
+        };
+    }
+}

@@ -1,0 +1,42 @@
+package dev.clockwise.router.replication.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.catalog.ScriptPolicy;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.replication.Link;
+import dev.clockwise.router.replication.NodeScript;
+import dev.clockwise.router.replication.ScriptCatalog;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Keeps the wrapped form of each script loaded at the nodes of a replicated ring. Thread-safe. */
+public record ReplicatedScriptPolicy(ScriptCatalog catalog) implements ScriptPolicy {
+
+    /** All nodes lack the wrapped scripts when replication begins. Later, a node misses loads while it is out of sync. */
+    @Override
+    public Set<Node> staleNodes(RoutingTable before, RoutingTable now) {
+        if (before.membership() == null) {
+            return Set.copyOf(now.activeOrJoining());
+        }
+        Set<Node> returned = new HashSet<>(now.serving());
+        before.serving().forEach(returned::remove);
+        return returned;
+    }
+
+    /** Also registers the script for other routers. The load of the original script reports any error. */
+    @Override
+    public CompletableFuture<?> loadRewritten(NodeConnection connection, byte[] script) {
+        ScriptCatalog.Wrapped wrapped = catalog.wrap(script);
+        return CompletableFuture.allOf(
+                        InternalCommand.send(
+                                connection,
+                                InternalCommand.bytes("SCRIPT"),
+                                InternalCommand.bytes("LOAD"),
+                                wrapped.text()),
+                        NodeScript.registerScript(Link.over(connection::send), wrapped.clientSha(), wrapped.sha()))
+                .handle((done, problem) -> problem == null);
+    }
+}

@@ -1,0 +1,227 @@
+package dev.clockwise.router.replication.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.catalog.ScriptPolicy;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.Stages;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.replication.Link;
+import dev.clockwise.router.replication.NodeScript;
+import dev.clockwise.router.replication.ScriptCatalog;
+import dev.clockwise.router.replication.ScriptWrapper;
+import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.topology.text.Wording;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
+import dev.clockwise.wire.resp.Value;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends clients' scripts in their {@linkplain ScriptWrapper wrapped form} under replication, so that the keys that they write
+ * without declaring them are copied too. Used in one event loop.
+ */
+public final class ReplicatedScripts {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedScripts.class);
+    private static final Pattern SHA = Pattern.compile("[0-9a-f]{40}");
+    private static final int MAX_LOOKUP_NODES = 3;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final FleetLoop loop;
+    private final ScriptCatalog catalog;
+
+    private long nextLogAt;
+    private boolean warnedOfFunctions;
+
+    public ReplicatedScripts(FleetLoop loop, ScriptCatalog catalog) {
+        this.loop = loop;
+        this.catalog = catalog;
+
+        this.nextLogAt = loop.nanoTime();
+    }
+
+    /** Returns whether a command runs a script that is wrapped. */
+    static boolean isWrapped(CommandSpec spec) {
+        return spec.isScript() && spec.name().startsWith("eval");
+    }
+
+    /** Loads the wrapped form of the script in a client's SCRIPT LOAD. */
+    void load(Command command, RoutingTable table) {
+        byte[] script = ByteBufUtil.getBytes(command.request().argument(2));
+        ScriptPolicy policy = new ReplicatedScriptPolicy(catalog);
+        Stream.concat(table.serving().stream(), table.joining().stream()).forEach(node -> {
+            CompletableFuture<?> unused = policy.loadRewritten(command.session().connection(node), script);
+        });
+    }
+
+    /** Holds a command while the servers are asked for the scripts that it names, and that another router has loaded. */
+    void prepare(Command command, Membership membership) {
+        String name = command.spec().name();
+        if (name.equals("fcall") && !warnedOfFunctions) {
+            warnedOfFunctions = true;
+            LOG.warn(
+                    "a client uses FCALL: only the keys that a function declares are replicated, so declare all that it"
+                            + " writes, or use EVAL");
+        }
+        if (command.scriptsResolved() || !(name.startsWith("evalsha") || name.equals("script|exists"))) {
+            return;
+        }
+        List<CompletableFuture<?>> lookups = new ArrayList<>();
+        boolean one = name.startsWith("evalsha");
+        for (int i = one ? 1 : 2; i < (one ? 2 : command.request().arguments()); i++) {
+            String sha = sha(command.request(), i);
+            if (catalog.needsLookup(sha, loop.nanoTime()) && SHA.matcher(sha).matches()) {
+                lookups.add(lookUp(sha, membership));
+            }
+        }
+        if (!lookups.isEmpty()) {
+            CompletableFuture<?> unused = Stages.all(lookups)
+                    .thenRunAsync(
+                            () -> {
+                                command.markScriptsResolved();
+                                command.client().resume();
+                            },
+                            loop.loop());
+            throw new HeldException();
+        }
+    }
+
+    private CompletableFuture<?> lookUp(String sha, Membership membership) {
+        CompletableFuture<Boolean> found = new CompletableFuture<>();
+        List<CompletableFuture<Void>> answers = membership.holders().stream()
+                .filter(holder -> holder.isInSync() && membership.reaches(holder))
+                .limit(MAX_LOOKUP_NODES)
+                .map(holder -> lookUp(sha, holder, found))
+                .toList();
+        CompletableFuture<?> unused = Stages.all(answers).whenComplete((done, problem) -> {
+            if (!found.isDone()) {
+                catalog.lookupFailed(sha, loop.nanoTime());
+                found.complete(false);
+            }
+        });
+        return found;
+    }
+
+    private CompletableFuture<Void> lookUp(String sha, Holder at, CompletableFuture<Boolean> found) {
+        return NodeScript.findScript(Link.over(loop.to(at.node())::send), sha).thenAccept(reply -> {
+            if (reply instanceof Value.Text wrappedSha) {
+                catalog.add(new ScriptCatalog.Wrapped(sha, wrappedSha.toString(), new byte[0]));
+                found.complete(true);
+            }
+        });
+    }
+
+    private static String sha(Request request, int argument) {
+        return request.argument(argument).toString(StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * A call of a wrapped script.
+     *
+     * @param frame the request to send, which the caller owns
+     * @param clientSha the SHA by which the client knows the script
+     */
+    record Rewritten(ByteBuf frame, String clientSha) {}
+
+    /** Rewrites {@code EVAL} or {@code EVALSHA}. The request stays the caller's. */
+    Rewritten rewrite(CommandSpec spec, Request request, boolean replicaIsFull) {
+        String clientSha;
+        byte[] script;
+        if (spec.name().startsWith("evalsha")) {
+            clientSha = sha(request, 1);
+            String wrappedSha = catalog.resolve(clientSha, loop.nanoTime());
+            if (wrappedSha == null) {
+                return new Rewritten(request.frame().retainedDuplicate(), clientSha);
+            }
+            script = wrappedSha.getBytes(StandardCharsets.US_ASCII);
+        } else {
+            ScriptCatalog.Wrapped wrapped = catalog.wrap(ByteBufUtil.getBytes(request.argument(1)));
+            clientSha = wrapped.clientSha();
+            script = wrapped.text();
+        }
+        ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(request.frame().readableBytes() + script.length + 64);
+        RespWriter out = new RespWriter(frame, RespWriter.RESP2)
+                .array(request.arguments() + 1)
+                .blob(request.argument(0))
+                .blob(script);
+        for (int i = 2; i < request.arguments(); i++) {
+            out.blob(request.argument(i));
+        }
+        out.blob(ScriptWrapper.lastArgument(replicaIsFull));
+        return new Rewritten(frame, clientSha);
+    }
+
+    /** Returns {@code SCRIPT EXISTS} for the SHAs that {@code EVALSHA} would send, so that the two commands agree. */
+    byte[][] rewriteExists(Request request) {
+        byte[][] words = new byte[request.arguments()][];
+        for (int i = 0; i < words.length; i++) {
+            String wrappedSha = i < 2 ? null : catalog.resolve(sha(request, i), loop.nanoTime());
+            words[i] = wrappedSha == null
+                    ? ByteBufUtil.getBytes(request.argument(i))
+                    : wrappedSha.getBytes(StandardCharsets.US_ASCII);
+        }
+        return words;
+    }
+
+    /**
+     * Like {@link ScriptWrapper#unwrap}. A reply that was too large to be read has taken the undeclared keys with it, so a
+     * script that may write must not be reported as carried out.
+     */
+    ByteBuf unwrap(ClientContext client, ByteBuf reply, boolean mayWrite, List<byte[]> written) {
+        if (!mayWrite
+                || !RedisProtocol.isError(reply)
+                || !reply.toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE the router")) {
+            return ScriptWrapper.unwrap(reply, written);
+        }
+        reply.release();
+        String problem = "the reply of a script was too large for the router, so any undeclared keys that it wrote are"
+                + " not replicated: let it return less, or raise -Xmx, and run clockwise audit --repair";
+        warn(problem);
+        return client.session().error(Failure.Kind.UNKNOWN.code() + " " + problem);
+    }
+
+    private void warn(String problem) {
+        if (loop.nanoTime() - nextLogAt >= 0) {
+            nextLogAt = loop.nanoTime() + LOG_INTERVAL_NANOS;
+            LOG.warn("{}", problem);
+        }
+    }
+
+    /** Returns the undeclared keys that can be copied from the node at which a script wrote them. It logs any other. */
+    List<byte[]> copyable(RoutingTable table, Node node, List<byte[]> written) {
+        List<byte[]> keys = new ArrayList<>();
+        for (byte[] key : written) {
+            if (!ReservedKeys.has(key)
+                    && Endpoint.of(Planner.ownerOf(table, key)).equals(Endpoint.of(node))) {
+                keys.add(key);
+            } else {
+                warn(
+                        "a script at node " + node.quotedId() + " used key " + Wording.key(key, 0, key.length)
+                                + ", which belongs to another node, so a write to it is not replicated and other commands do not"
+                                + " find it: use a placement with hash tags or tag prefixes, and one tag for all keys of a script");
+            }
+        }
+        return keys;
+    }
+}

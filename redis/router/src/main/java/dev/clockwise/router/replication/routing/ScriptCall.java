@@ -1,0 +1,99 @@
+package dev.clockwise.router.replication.routing;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.client.RelayedCall;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.replication.ScriptWrapper;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.resp.Request;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** A wrapped script on its way to a node. The client gets the reply that its own script would have given. Used in one event loop. */
+final class ScriptCall extends RelayedCall {
+    private final ReplicatedScripts scripts;
+    private final Command command;
+    private final Node node;
+    private final String clientSha;
+    private final Consumer<List<byte[]>> onWritten;
+    private final Predicate<Failure> retry;
+
+    /**
+     * Creates a call that keeps the command's request alive until it ends.
+     *
+     * @param onWritten receives the undeclared keys once, before the client gets its reply
+     * @param retry plans the command again after a failure, and returns whether it did
+     */
+    ScriptCall(
+            ReplicatedScripts scripts,
+            Command command,
+            Node node,
+            ReplicatedScripts.Rewritten script,
+            Consumer<List<byte[]>> onWritten,
+            Predicate<Failure> retry) {
+        super(command.pending(), script.frame(), command.spec().kind() == CommandKind.READ);
+        this.scripts = scripts;
+        this.command = command;
+        this.node = node;
+        this.clientSha = script.clientSha();
+        this.onWritten = onWritten;
+        this.retry = retry;
+        command.request().frame().retain();
+    }
+
+    @Override
+    protected void answered(ByteBuf wrappedReply) {
+        List<byte[]> written = new ArrayList<>();
+        ByteBuf reply =
+                scripts.unwrap(command.client(), wrappedReply, command.spec().kind() != CommandKind.READ, written);
+        onWritten.accept(written);
+        if (RedisProtocol.isError(reply)) {
+            String error = ScriptWrapper.withSha(reply.toString(StandardCharsets.ISO_8859_1), clientSha);
+            reply.release();
+            answerError(error);
+        } else {
+            super.answered(reply);
+        }
+        command.request().release();
+    }
+
+    /** A syntax error may quote the wrapper, so the error of compiling the client's original script replaces it. */
+    private void answerError(String error) {
+        Request request = command.request();
+        if (!error.startsWith("-ERR Error compiling script")
+                || !request.hasArguments()
+                || command.spec().name().startsWith("evalsha")) {
+            super.answered(Unpooled.wrappedBuffer(error.getBytes(StandardCharsets.ISO_8859_1)));
+            return;
+        }
+        CompletableFuture<?> unused = InternalCommand.send(
+                        command.session().connection(node),
+                        InternalCommand.bytes("SCRIPT"),
+                        InternalCommand.bytes("LOAD"),
+                        ByteBufUtil.getBytes(request.argument(1)))
+                .whenComplete((sha, problem) -> command.pending()
+                        .error(
+                                problem == null
+                                        ? error.substring(1).strip()
+                                        : InternalCommand.Failed.of(problem).error()));
+    }
+
+    @Override
+    protected void failed(Failure failure) {
+        onWritten.accept(List.of());
+        if (!retry.test(failure)) {
+            super.failed(failure);
+        }
+        command.request().release();
+    }
+}

@@ -1,0 +1,58 @@
+package dev.clockwise.router.replication.routing;
+
+import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.replication.LargeKeys;
+import dev.clockwise.router.replication.Replicator;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Treatment;
+import dev.clockwise.wire.resp.Request;
+import java.util.Arrays;
+import java.util.List;
+
+/** Refuses writes that could not be replicated: those that make a key too large, or would fail at a full replica. Stateless. */
+final class WriteLimits {
+    private WriteLimits() {}
+
+    static void check(Command command, List<byte[]> keys, Replicator replicator, Membership membership) {
+        CommandSpec spec = command.spec();
+        Request request = command.request();
+        if (!spec.mayGrow() || keys.isEmpty()) {
+            return;
+        }
+        LargeKeys large = replicator.largeKeys();
+        for (int i = 1; request.frame().readableBytes() > large.limit() && i < request.arguments(); i++) {
+            large.requireValue(
+                    keys.get(spec.treatment() == Treatment.SPLIT ? (i - 1) / spec.step() : 0), request.length(i));
+        }
+        growingKeys(spec, keys).forEach(large::requireRoomToGrow);
+        Holder full = replicator.fullReplica(membership, keys);
+        if (full != null) {
+            throw new RefusedException("OOM command not allowed when used memory > 'maxmemory' at " + full
+                    + ", a replica of this key: nothing was sent; delete keys, or raise its maxmemory");
+        }
+    }
+
+    /** Returns the keys to which a command that may use memory adds. It only reads, shrinks or replaces the others. */
+    private static List<byte[]> growingKeys(CommandSpec spec, List<byte[]> keys) {
+        boolean targetIsSource = keys.stream().skip(1).anyMatch(key -> Arrays.equals(key, keys.get(0)));
+        return switch (spec.name()) {
+            case "lmove", "blmove", "rpoplpush", "brpoplpush" -> targetIsSource ? List.of() : keys.subList(1, 2);
+            case "sunionstore", "zunionstore" -> targetIsSource ? keys.subList(0, 1) : List.of();
+            case "pfmerge" -> keys.subList(0, 1);
+            case "getset",
+                    "restore",
+                    "copy",
+                    "bitop",
+                    "sort",
+                    "georadius",
+                    "georadiusbymember",
+                    "xgroup|create",
+                    "xgroup|createconsumer" -> List.of();
+            default -> spec.kind() == CommandKind.OVERWRITE || spec.name().endsWith("store") ? List.of() : keys;
+        };
+    }
+}

@@ -1,0 +1,298 @@
+package dev.clockwise.router.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.catalog.LearnedCommands;
+import dev.clockwise.router.catalog.ScriptPolicy;
+import dev.clockwise.router.catalog.Scripts;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.command.session.Clients;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.hot.KeySamples;
+import dev.clockwise.router.node.Descriptors;
+import dev.clockwise.router.node.Memory;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.route.FailoverPolicy;
+import dev.clockwise.router.route.Holds;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.route.Planner;
+import dev.clockwise.router.route.Route;
+import dev.clockwise.router.standalone.StandaloneBackend;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.Ticker;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A command belongs to the executor until its reply: it is retried, waits for follow-up work, and keeps its order. */
+class CommandExecutorTest {
+    @TempDir
+    private Path folder = Path.of("");
+
+    private RedisServer server;
+    private TestClient direct;
+    /** Takes connections, and answers no handshake. */
+    private ServerSocket silent;
+
+    @BeforeEach
+    void start() throws Exception {
+        server = RedisServer.start();
+        direct = new TestClient(server.port());
+        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        direct.close();
+        server.close();
+        silent.close();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The replies to commands that wait for a silent node when that gets the address of the server. */
+    private List<String> repliesAfterNewAddress(String... lines) throws Exception {
+        Duration patient = Duration.ofMinutes(1);
+        try (TestFleet fleet = TestFleet.of(
+                        folder,
+                        List.of(silent.getLocalPort()),
+                        options -> new FleetOptions(
+                                options.nodes().withConnectTimeout(patient).withReplyTimeout(patient),
+                                options.policy(),
+                                options.checks(),
+                                options.events()));
+                TestClient client = fleet.talk()) {
+            client.send(bytes(String.join("\r\n", lines) + "\r\n"));
+            await().until(() -> fleet.requests() == lines.length);
+            fleet.change(Topology.of(TestFleet.node('a', server.port()))
+                    .withEpoch(fleet.topology().nextEpoch()));
+            List<String> replies = new ArrayList<>();
+            while (replies.size() < lines.length) {
+                replies.add(new String(client.read(), StandardCharsets.UTF_8).strip());
+            }
+            return replies;
+        }
+    }
+
+    @Test
+    void unsentCommandsGoToTheNewAddressInTheirOrder() throws Exception {
+        assertThat(repliesAfterNewAddress("RPUSH k 1", "RPUSH k 2", "LLEN k", "RPUSH k 3"))
+                .containsExactly(":1", ":2", ":2", ":3");
+        assertThat(direct.ask("LINDEX k 1")).isEqualTo("$1\r\n2\r\n");
+    }
+
+    @Test
+    void aCommandIsNotRetriedBehindALaterOneThatWasCarriedOut() throws Exception {
+        List<String> replies = repliesAfterNewAddress("RPUSH k early", "PING", "RPUSH k late");
+        assertThat(replies.get(0)).startsWith("-NODEDOWN").endsWith("nothing was sent");
+        assertThat(replies.subList(1, 3)).containsExactly("+PONG", ":1");
+        assertThat(direct.ask("LRANGE k 0 -1")).isEqualTo("*1\r\n$4\r\nlate\r\n");
+    }
+
+    /** A router with so little memory that a reply of 300 KB is a backlog. */
+    private static final class SmallFleet extends TestFleet {
+        SmallFleet(Path folder, Topology first) throws IOException {
+            super(folder, first);
+            EventLoops loops = EventLoops.start("small", 1, Descriptors.unlimited(), new Memory(8 << 20));
+            closeLater(loops::close);
+            FleetOptions usual = options(Duration.ofMinutes(1));
+            FleetOptions patient = new FleetOptions(
+                    usual.nodes().withConnectTimeout(Duration.ofMinutes(1)),
+                    usual.policy(),
+                    usual.checks(),
+                    usual.events());
+            RedisRouter router = new RedisRouter(openSource(), loops, patient, STAND_IN_LIFE);
+            closeLater(router::close);
+            attach(router, 0);
+        }
+    }
+
+    @Test
+    void aWaitingCommandGoesOnWhenTheReadBehindItIsPostponed() throws Exception {
+        Node b = TestFleet.node('b', server.port());
+        Replies replies = new Replies();
+        try (TestFleet fleet = new SmallFleet(folder, Topology.of(TestFleet.node('a', silent.getLocalPort()), b))) {
+            Map<String, String> keyOf = new HashMap<>();
+            IntStream.range(0, 100).forEach(i -> keyOf.put(fleet.owner("k" + i), "k" + i));
+            direct.ask("SETRANGE " + keyOf.get("b") + " 300000 x");
+            FleetLoop loop = fleet.router().fleet().controlLoop();
+            ClientSession session = loop.loop()
+                    .submit(() -> fleet.router().commands(loop, Admission.OPEN).open(Limits.DEFAULT, replies))
+                    .get();
+            server.signal("STOP");
+            try {
+                byte[] pipeline = bytes("SET " + keyOf.get("a") + " 1\r\nGET " + keyOf.get("b") + "\r\n");
+                loop.loop()
+                        .submit(() -> session.received(Unpooled.wrappedBuffer(pipeline)))
+                        .get();
+                fleet.serve(fleet.revision()
+                        .then(Topology.of(TestFleet.node('a', server.port()), b).withEpoch(2)));
+            } finally {
+                server.signal("CONT");
+            }
+            await().until(() -> replies.all.size() == 2);
+            assertThat(replies.all.get(0)).startsWith("-NODEDOWN");
+            assertThat(replies.all.get(1)).startsWith("$300001");
+        }
+    }
+
+    /** The places of its arguments are freed while it is in flight, so it cannot be planned again. */
+    @ParameterizedTest
+    @ValueSource(ints = {512, 513})
+    void onlyACommandOfFewArgumentsIsRetried(int arguments) throws Exception {
+        assertThat(repliesAfterNewAddress("RPUSH k" + " v".repeat(arguments - 2))
+                        .get(0))
+                .startsWith(arguments == 512 ? ":510" : "-NODEDOWN");
+    }
+
+    /** Gives the key x follow-up work, and notes for which keys a route is asked. */
+    private static final class FollowedUp implements KeyPolicy {
+        private final CompletableFuture<String> work = new CompletableFuture<>();
+        private final List<String> routed = new CopyOnWriteArrayList<>();
+
+        @Override
+        public boolean ownerServes(RoutingTable table, Node owner, byte[] key, int length) {
+            return key[0] != 'x';
+        }
+
+        @Override
+        public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
+            routed.add(new String(key, StandardCharsets.UTF_8));
+            return new Route.To(owner, connection -> work);
+        }
+    }
+
+    private static final class Replies implements ReplySink {
+        private final List<String> all = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void reply(ByteBuf reply) {
+            all.add(reply.toString(StandardCharsets.UTF_8).strip());
+            reply.release();
+        }
+
+        @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
+        public void read(boolean wanted) {}
+
+        @Override
+        public void close() {}
+
+        @Override
+        public String remoteAddress() {
+            return "test";
+        }
+
+        @Override
+        public String localAddress() {
+            return "test";
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplyWaitsForFollowUpWorkAndOtherKeysNeedNoRoute(boolean succeeds) throws Exception {
+        FollowedUp policy = new FollowedUp();
+        Replies replies = new Replies();
+        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
+            FleetLoop loop = fleet.router().fleet().controlLoop();
+            ClientSession session = loop.loop()
+                    .submit(() -> new RedisCommands(
+                                    loop,
+                                    table -> new StandaloneBackend(
+                                            loop,
+                                            new Planner(loop, table, policy, MultiKeyRule.SAME_NODE),
+                                            new Scripts(loop, table, any -> ScriptPolicy.DEFAULT)),
+                                    Admission.OPEN,
+                                    new SharedParts(
+                                            LearnedCommands.learning(loop),
+                                            new Clients(),
+                                            fleet.router().fleet().waits(),
+                                            KeySamples.NONE))
+                            .open(Limits.DEFAULT, replies))
+                    .get();
+            loop.loop()
+                    .execute(() ->
+                            session.received(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR x\r\nMSET a 7 b 8\r\n"))));
+            await().until(() -> direct.ask("EXISTS b").equals(":1\r\n")
+                    && loop.loop().submit(session::unanswered).get() == 1);
+            assertThat(replies.all).containsExactly(":1");
+            loop.loop()
+                    .execute(
+                            succeeds
+                                    ? () -> policy.work.complete("")
+                                    : () -> policy.work.completeExceptionally(new IllegalStateException("no copy")));
+            await().until(() -> replies.all.size() == 3);
+            assertThat(replies.all)
+                    .containsExactly(":1", succeeds ? ":1" : "-ERR java.lang.IllegalStateException: no copy", "+OK");
+            assertThat(policy.routed).containsExactly("x");
+        }
+    }
+
+    @Test
+    void aHoldLeavesOtherKeysOnTheFastPath() throws Exception {
+        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
+            fleet.serve(
+                    fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', silent.getLocalPort()))));
+            fleet.serve(fleet.revision().thenHolding(Instant.MAX));
+            RoutingTable table = fleet.router().fleet().table();
+            KeyPolicy policy = new Holds(new FailoverPolicy(Duration.ofSeconds(1), Ticker.systemTicker()));
+            Planner planner = new Planner(fleet.router().fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
+            Set<Boolean> seen = new HashSet<>();
+            for (int i = 0; i < 100; i++) {
+                Request get = RequestReader.request(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
+                boolean fast = planner.onlyOwner(
+                                Objects.requireNonNull(
+                                        fleet.router().knownCommands().find(get)),
+                                get)
+                        != null;
+                get.release();
+                assertThat(fast).isEqualTo(!table.moves(bytes("k" + i)));
+                seen.add(fast);
+            }
+            assertThat(seen).hasSize(2);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package dev.clockwise.router.command.aggregate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.command.Admission;
+import dev.clockwise.router.fleet.EventLoops;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.topology.StoreSource;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replies that wait for those of other nodes hold memory for their client. */
+class GatheringTest {
+
+    private static final int VALUE_BYTES = 1 << 20;
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    /** Takes a reply, and leaves what it is to read to the test. */
+    private static final class Sink implements ReplySink {
+        private final CountDownLatch replied = new CountDownLatch(1);
+
+        @Override
+        public void reply(ByteBuf reply) {
+            reply.release();
+            replied.countDown();
+        }
+
+        @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
+        public void read(boolean wanted) {}
+
+        @Override
+        public void close() {}
+
+        @Override
+        public String remoteAddress() {
+            return "test";
+        }
+
+        @Override
+        public String localAddress() {
+            return "test";
+        }
+    }
+
+    private static ByteBuf request(String line) {
+        String[] words = line.split(" ", -1);
+        byte[][] bytes = new byte[words.length][];
+        for (int i = 0; i < words.length; i++) {
+            bytes[i] = words[i].getBytes(StandardCharsets.US_ASCII);
+        }
+        return RequestReader.request(ByteBufAllocator.DEFAULT, bytes).frame();
+    }
+
+    private static <T> T in(FleetLoop loop, Callable<T> action) throws Exception {
+        return loop.loop().submit(action).get(30, TimeUnit.SECONDS);
+    }
+
+    private static long held(FleetLoop loop, ClientSession session) throws Exception {
+        return in(loop, session.memory()::heldBytes);
+    }
+
+    private static String key(Fleet fleet, String node) {
+        for (int i = 0; ; i++) {
+            if (fleet.table().placement().owner("k" + i).id().equals(node)) {
+                return "k" + i;
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void whatWaitsForASilentNodeCountsAsHeldUntilTheReplyIsThere() throws Exception {
+        try (RedisServer node = RedisServer.start();
+                ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                EventLoops loops = EventLoops.start("test", 1)) {
+            Path file = folder.resolve("topology.yaml");
+            Topology topology = Topology.of(
+                    RingRule.NATIVE.withTag(HashTag.BRACES),
+                    List.of(
+                            Node.of("a").withAddress("redis://127.0.0.1:" + node.port()),
+                            Node.of("b").withAddress("redis://127.0.0.1:" + silent.getLocalPort())));
+            Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
+            NodeOptions patient = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
+            try (StoreSource source = TopologySource.open(file);
+                    RedisRouter router =
+                            new RedisRouter(source, loops, FleetOptions.of(patient), FailurePolicy.STAND_IN_LIFE);
+                    Socket direct = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+                Fleet fleet = router.fleet();
+                String good = key(fleet, "a");
+                ByteBuf set = request("SET " + good + " " + "v".repeat(VALUE_BYTES));
+                set.readBytes(direct.getOutputStream(), set.readableBytes()).release();
+                assertThat(direct.getInputStream().readNBytes(5))
+                        .isEqualTo("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
+                FleetLoop loop = fleet.controlLoop();
+
+                Sink sink = new Sink();
+                ClientSession session =
+                        in(loop, () -> router.commands(loop, Admission.OPEN).open(Limits.DEFAULT, sink));
+                ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));
+                in(loop, () -> {
+                    session.received(request);
+                    return session;
+                });
+                long held = 0;
+                while (held < VALUE_BYTES && sink.replied.getCount() > 0) {
+                    held = held(loop, session);
+                }
+                assertThat(held).isGreaterThanOrEqualTo(VALUE_BYTES);
+                assertThat(sink.replied.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(held(loop, session)).isZero();
+                in(loop, () -> {
+                    session.close();
+                    return session;
+                });
+            }
+        }
+    }
+}
