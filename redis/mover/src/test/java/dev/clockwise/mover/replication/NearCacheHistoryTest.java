@@ -1,6 +1,6 @@
 package dev.clockwise.mover.replication;
 
-import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,17 +1,24 @@
 package dev.clockwise.mover.replication;
 
-import static dev.clockwise.mover.replication.ReplicatedFleet.await;
+import static dev.clockwise.mover.replication.FleetMoves.move;
+import static dev.clockwise.mover.replication.FleetMoves.replicatedFleet;
+import static dev.clockwise.mover.replication.FleetMoves.tryMove;
+import static dev.clockwise.mover.replication.FleetMoves.withMover;
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Progress;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -86,7 +93,7 @@ class ReplicatedMoveTest {
                     topology -> topology.minus("a").plus(e).withReplicas(2),
                     topology -> topology.withReplicas(1));
             for (UnaryOperator<Topology> change : changes) {
-                fleet.move(change);
+                move(fleet, change);
                 fleet.assertPlaced(KEYS, "v");
             }
             assertThat(fleet.router.revision().replication()).isEmpty();
@@ -104,10 +111,10 @@ class ReplicatedMoveTest {
             assertThat(fleet.router.revision().storedReplicas()).isEqualTo(1);
             fleet.assertPlaced(KEYS, "v");
             Topology same = fleet.router.revision().topology();
-            assertThat(fleet.withMover(mover -> mover.move(same, same)).problem())
+            assertThat(withMover(fleet, mover -> mover.move(same, same)).problem())
                     .contains("replicas: 2");
 
-            fleet.move(UnaryOperator.identity());
+            move(fleet, UnaryOperator.identity());
             assertThat(fleet.router.revision().storedReplicas()).isEqualTo(2);
             fleet.assertPlaced(KEYS, "v");
         }
@@ -115,27 +122,27 @@ class ReplicatedMoveTest {
 
     @Test
     void deadNodesAreReplacedAndRemovedFromTheirReplicas() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2)) {
             fleet.fill(KEYS, "v");
             fleet.kill("b");
             fleet.awaitState("b", Member.State.OUT_OF_SYNC);
-            assertThat(fleet.tryMove(topology -> topology.withReplicas(1)).problem())
+            assertThat(tryMove(fleet, topology -> topology.withReplicas(1)).problem())
                     .contains("is not in sync");
             Node other = fleet.startElsewhere("b");
-            fleet.move(topology -> topology.with(other));
+            move(fleet, topology -> topology.with(other));
             assertThat(fleet.member("b").isInSync()).isTrue();
             fleet.assertPlaced(KEYS, "v");
 
             fleet.kill("c");
             fleet.awaitState("c", Member.State.OUT_OF_SYNC);
-            fleet.move(topology -> topology.minus("c"));
+            move(fleet, topology -> topology.minus("c"));
             fleet.assertPlaced(KEYS, "v");
         }
     }
 
     @Test
     void leftoversAreRemovedAlthoughRoutersPublishMeanwhile() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
                 TopologySource source = TopologySource.open(fleet.router.file())) {
             fleet.fill(KEYS, "v");
             AtomicInteger removals = new AtomicInteger();
@@ -163,7 +170,7 @@ class ReplicatedMoveTest {
 
     @Test
     void aChangeOfHoldersWithoutAMoveIsRefused() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2)) {
             Revision present = fleet.router.revision();
             Revision smaller = present.then(present.topology().minus("c"));
             Revision bare = Revision.of(present.version() + 1, present.topology());
@@ -184,6 +191,32 @@ class ReplicatedMoveTest {
                     TopologyDocument.write(smaller.withVersion(present.version() + 2), DocumentFormat.YAML));
             await(() -> String.valueOf(fleet.router.router().fleet().refusal()).contains("use clockwise move"));
             assertThat(fleet.router.revision()).isEqualTo(present);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aMoveCopiesKeysBetweenServersWithDifferentDumpFormats() throws Exception {
+        RedisBinary redis8 = OtherServers.redis8();
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.kill("a");
+            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
+            fleet.start("a", redis8);
+            fleet.awaitState("a", Member.State.IN_SYNC);
+            List<String> lists = List.of("list0", "list1", "list2", "list3", fleet.keyAt("newer", "a", "b"));
+            for (String list : lists) {
+                assertThat(client.ask("RPUSH " + list + " x y")).isEqualTo(":2\r\n");
+            }
+            for (String write : List.of("SADD % 7", "ZADD % 1.5 m -inf n", "HSET % f v", "XADD % * f v")) {
+                String key = fleet.keyAt(write.substring(0, 4), "a", "b");
+                assertThat(client.ask(write.replace("%", key))).doesNotStartWith("-");
+            }
+
+            move(fleet, topology -> topology.withReplicas(3));
+            assertThat(lists)
+                    .allSatisfy(
+                            list -> assertThat(fleet.at("c", "LLEN " + list)).isEqualTo(client.ask("LLEN " + list)));
         }
     }
 }

@@ -1,52 +1,53 @@
-package dev.clockwise.mover.replication;
+package dev.clockwise.router.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.RedisBinary;
-import dev.clockwise.mover.move.MoveOptions;
-import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.replication.NodeScript;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
-import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
-import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** Real servers, named a, b, c and so on, behind one router that follows a file. */
-final class ReplicatedFleet implements AutoCloseable {
+public final class ReplicatedFleet implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    final TestFleet router;
+    public final TestFleet router;
 
     private final Map<String, RedisServer> servers = new TreeMap<>();
     private final Map<String, Integer> ports = new TreeMap<>();
 
-    ReplicatedFleet(Path folder, int nodes, ReplicationOptions options) throws Exception {
+    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options) throws Exception {
         this(folder, nodes, options, 3);
     }
 
     /** A node is down after {@code bad} failed checks. */
-    ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int bad) throws Exception {
+    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int bad) throws Exception {
         for (int i = 0; i < nodes; i++) {
             start(String.valueOf((char) ('a' + i)));
         }
@@ -58,20 +59,21 @@ final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** A fleet whose replication has begun. */
-    static ReplicatedFleet of(Path folder, int nodes, int replicas, ReplicationOptions options) throws Exception {
+    public static ReplicatedFleet of(Path folder, int nodes, int replicas, ReplicationOptions options)
+            throws Exception {
         ReplicatedFleet fleet = new ReplicatedFleet(folder, nodes, options);
-        fleet.move(topology -> topology.withReplicas(replicas));
+        fleet.startReplication(topology -> topology.withReplicas(replicas));
         return fleet;
     }
 
-    static ReplicatedFleet of(Path folder, int nodes, int replicas) throws Exception {
+    public static ReplicatedFleet of(Path folder, int nodes, int replicas) throws Exception {
         return of(folder, nodes, replicas, ReplicationOptions.DEFAULT);
     }
 
     /** A fleet whose nodes lie in three zones in turn: a and d in the first, b and e in the second, and so on. */
-    static ReplicatedFleet inZones(Path folder, int nodes, int replicas) throws Exception {
+    public static ReplicatedFleet inZones(Path folder, int nodes, int replicas) throws Exception {
         ReplicatedFleet fleet = new ReplicatedFleet(folder, nodes, ReplicationOptions.DEFAULT);
-        fleet.move(topology -> {
+        fleet.startReplication(topology -> {
             Topology zoned = topology.withReplicas(replicas);
             for (int i = 0; i < nodes; i++) {
                 zoned = zoned.with(topology.nodes().get(i).withZone("zone" + i % 3));
@@ -82,11 +84,11 @@ final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** Starts a server, at its old port if it had one. Returns its node. */
-    Node start(String id, String... options) throws Exception {
+    public Node start(String id, String... options) throws Exception {
         return start(id, RedisServer.version(), options);
     }
 
-    Node start(String id, RedisBinary binary, String... options) throws Exception {
+    public Node start(String id, RedisBinary binary, String... options) throws Exception {
         RedisServer server = RedisServer.start(binary, ports.getOrDefault(id, 0), options);
         servers.put(id, server);
         ports.put(id, server.port());
@@ -94,78 +96,88 @@ final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** Starts a server for a node whose old one stays dead. */
-    Node startElsewhere(String id) throws Exception {
+    public Node startElsewhere(String id) throws Exception {
         ports.remove(id);
         return start(id);
     }
 
-    void kill(String id) {
+    public void kill(String id) {
         requireNonNull(servers.remove(id)).close();
     }
 
-    RedisServer server(String id) {
+    public RedisServer server(String id) {
         return requireNonNull(servers.get(id));
     }
 
     /** Asks a server itself. */
-    String at(String id, String line) throws IOException {
+    public String at(String id, String line) throws IOException {
         try (TestClient direct = server(id).connect()) {
             return direct.ask(line);
         }
     }
 
     /** Saves a server, and copies its snapshot into a folder. */
-    void snapshot(String id, Path into) throws IOException {
+    public void snapshot(String id, Path into) throws IOException {
         assertThat(at(id, "SAVE")).isEqualTo("+OK\r\n");
         Path own = Path.of(at(id, "CONFIG GET dir").lines().toList().get(4));
         Files.copy(own.resolve("dump.rdb"), into.resolve("dump.rdb"));
     }
 
-    <T> T withMover(Function<Mover, T> work) {
-        try (TopologySource source = TopologySource.open(router.file());
-                Mover mover = Mover.open(source, MoveOptions.of("test").withSaving(false))) {
-            return work.apply(mover);
+    /** Publishes the versions with which a mover starts replication. It copies nothing, so the servers must be empty. */
+    public void startReplication(UnaryOperator<Topology> change) throws IOException, InterruptedException {
+        Topology before = router.revision().topology();
+        Revision copying = router.revision().thenCopying(change.apply(before));
+        List<Member> members = new ArrayList<>();
+        for (Node node : before.nodes()) {
+            members.add(Member.inSync(node.id(), claimIncarnation(node.id()), copying.version()));
+        }
+        router.serve(copying.withReplication(
+                Optional.of(Replication.of(before, 1, members).movingTo(members))));
+        router.serve(router.revision().thenHolding(Instant.now().plus(PATIENCE)));
+        router.serve(router.revision().thenSwitched());
+    }
+
+    /** Gives a server its first incarnation, which must begin with the digest of its run id. */
+    private String claimIncarnation(String id) throws IOException {
+        try (TestClient direct = server(id).connect()) {
+            String runId = direct.ask("INFO server").replaceFirst("(?s).*\\brun_id:(\\w+).*", "$1");
+            String name = HexFormat.of().toHexDigits((int) Revision.digest(runId.getBytes(ISO_8859_1))) + "-00000001";
+            assertThat(ask(direct, "EVAL", NodeScript.source(), "0", "claim", name, ""))
+                    .contains(bulk(name));
+            return name;
         }
     }
 
-    Outcome tryMove(UnaryOperator<Topology> change) {
-        Topology before = TopologyDocument.read(router.file());
-        return withMover(mover -> mover.replicate(before, change.apply(before)));
-    }
-
-    void move(UnaryOperator<Topology> change) {
-        Outcome outcome = tryMove(change);
-        assertThat(outcome.problem()).isNull();
-        assertThat(outcome.end()).isEqualTo(Outcome.End.MOVED);
-        await(() -> router.revision().version() >= outcome.revision().version());
-    }
-
-    Member member(String id) {
+    public Member member(String id) {
         return router.revision().replication().orElseThrow().member(id).orElseThrow();
     }
 
-    void awaitState(String id, Member.State state) {
+    public void awaitState(String id, Member.State state) {
         await(() -> member(id).state() == state);
     }
 
     /** Waits until all nodes are in sync, and every key has an in-sync copy. */
-    void awaitCalm() {
+    public void awaitCalm() {
         await(() -> requireNonNull(router.router().fleet().table().membership()).isCalm());
     }
 
     /** Sends a command to each running server itself. */
-    void atAll(String line) throws IOException {
+    public void atAll(String line) throws IOException {
         for (String id : servers.keySet()) {
             assertThat(at(id, line)).doesNotStartWith("-");
         }
     }
 
-    static void await(Callable<Boolean> condition) {
+    public static void await(Callable<Boolean> condition) {
         Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition);
     }
 
     /** The ids of a key's holders, its owner's first. */
-    List<String> holders(String key) {
+    public List<String> holders(String key) {
+        return holders(key.getBytes(UTF_8));
+    }
+
+    public List<String> holders(byte[] key) {
         return router
                 .router()
                 .fleet()
@@ -178,7 +190,7 @@ final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** A key whose preference list begins with these nodes. */
-    String keyAt(String prefix, String... ids) {
+    public String keyAt(String prefix, String... ids) {
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> prefix + i)
                 .filter(key -> holders(key).subList(0, ids.length).equals(List.of(ids)))
@@ -187,7 +199,7 @@ final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** The keys {@code k0} and so on get their number behind a prefix as their value. */
-    void fill(int keys, String prefix) throws IOException {
+    public void fill(int keys, String prefix) throws IOException {
         try (TestClient client = router.talk()) {
             for (int i = 0; i < keys; i++) {
                 client.send("SET", "k" + i, prefix + i);
@@ -199,7 +211,7 @@ final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** Each of these keys has that value at its holders, and is at no other running server. */
-    void assertPlaced(int keys, String prefix) throws IOException {
+    public void assertPlaced(int keys, String prefix) throws IOException {
         for (Map.Entry<String, RedisServer> server : servers.entrySet()) {
             try (TestClient direct = server.getValue().connect()) {
                 for (int i = 0; i < keys; i++) {
@@ -212,12 +224,12 @@ final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** Sends words that may contain spaces, and returns the reply. */
-    static String ask(TestClient client, String... words) throws IOException {
+    public static String ask(TestClient client, String... words) throws IOException {
         client.send(words);
         return new String(client.read(), ISO_8859_1);
     }
 
-    static String bulk(String text) {
+    public static String bulk(String text) {
         return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 

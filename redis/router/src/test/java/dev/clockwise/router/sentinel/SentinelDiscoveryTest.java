@@ -1,4 +1,4 @@
-package dev.clockwise.router.failover;
+package dev.clockwise.router.sentinel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,4 +1,4 @@
-package dev.clockwise.mover.move;
+package dev.clockwise.router.testing;
 
 import static org.awaitility.Awaitility.await;
 
@@ -15,17 +15,17 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /** A real primary with two replicas, and three real Sentinels. All but the Sentinels have no password. */
-final class WatchedPrimary implements AutoCloseable {
+public final class WatchedPrimary implements AutoCloseable {
 
     private static final String PASSWORD = "s3 cret";
 
-    final List<RedisServer> servers = new ArrayList<>();
+    public final List<RedisServer> servers = new ArrayList<>();
     private final List<Integer> free = FreePorts.take(4);
     private final List<Integer> ports = free.subList(0, 3);
     private final int dead = free.get(3);
     private final List<Process> sentinels = new ArrayList<>();
 
-    WatchedPrimary(Path folder, int downAfterMillis) throws Exception {
+    public WatchedPrimary(Path folder, int downAfterMillis) throws Exception {
         servers.add(RedisServer.start("--repl-diskless-sync-delay", "0"));
         int primary = servers.get(0).port();
         for (int i = 0; i < 2; i++) {
@@ -60,7 +60,7 @@ final class WatchedPrimary implements AutoCloseable {
     }
 
     /** After a full sync a replica calls its link up, but may get no writes for another second. */
-    static void awaitStream(RedisServer primary, RedisServer replica) throws IOException {
+    public static void awaitStream(RedisServer primary, RedisServer replica) throws IOException {
         until(() -> ask(replica, "INFO replication").contains("master_link_status:up"));
         ask(primary, "SET probe 1");
         until(() -> ask(replica, "EXISTS probe").equals(":1\r\n"));
@@ -71,7 +71,7 @@ final class WatchedPrimary implements AutoCloseable {
         return "0".repeat(35) + (100_000 + port + "").substring(1);
     }
 
-    static void until(Callable<Boolean> condition) {
+    public static void until(Callable<Boolean> condition) {
         await().atMost(Duration.ofSeconds(90))
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(5))
@@ -79,13 +79,13 @@ final class WatchedPrimary implements AutoCloseable {
                 .until(condition);
     }
 
-    static String ask(RedisServer server, String line) throws IOException {
+    public static String ask(RedisServer server, String line) throws IOException {
         try (TestClient talk = server.connect()) {
             return talk.ask(line);
         }
     }
 
-    String askSentinel(int number, String line) throws IOException {
+    public String askSentinel(int number, String line) throws IOException {
         try (TestClient talk = new TestClient(ports.get(number))) {
             talk.send("AUTH", PASSWORD);
             talk.read();
@@ -94,19 +94,19 @@ final class WatchedPrimary implements AutoCloseable {
     }
 
     /** The address with this path, and no login. */
-    String address(String name) {
+    public String address(String name) {
         return "redis-sentinel://127.0.0.1:" + dead + ","
                 + String.join(
                         ",", ports.stream().map(port -> "127.0.0.1:" + port).toList()) + "/" + name;
     }
 
     /** A node at this primary. One more Sentinel in its address is dead. */
-    Node node(String id) {
+    public Node node(String id) {
         return Node.of(id).withAddress(address("shop") + "?sentinel-password=" + PASSWORD.replace(" ", "%20"));
     }
 
     /** The primary, by the last Sentinel. */
-    RedisServer primary() throws IOException {
+    public RedisServer primary() throws IOException {
         String reply = askSentinel(2, "SENTINEL GET-MASTER-ADDR-BY-NAME shop");
         return servers.stream()
                 .filter(server -> reply.endsWith("\n" + server.port() + "\r\n"))
@@ -115,13 +115,13 @@ final class WatchedPrimary implements AutoCloseable {
     }
 
     /** Waits until the Sentinels have replaced this primary, and returns its successor. */
-    RedisServer awaitSuccessor(RedisServer old) throws IOException {
+    public RedisServer awaitSuccessor(RedisServer old) throws IOException {
         until(() -> !primary().equals(old));
         return primary();
     }
 
     /** A planned failover. It returns when that has begun. */
-    void failOver() {
+    public void failOver() {
         until(() -> askSentinel(0, "SENTINEL FAILOVER shop").startsWith("+OK"));
     }
 

@@ -1,11 +1,12 @@
-package dev.clockwise.mover.replication;
+package dev.clockwise.router.replication;
 
-import static dev.clockwise.mover.replication.ReplicatedFleet.ask;
-import static dev.clockwise.mover.replication.ReplicatedFleet.await;
-import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static dev.clockwise.router.testing.ReplicatedFleet.ask;
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;

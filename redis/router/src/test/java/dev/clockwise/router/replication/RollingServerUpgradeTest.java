@@ -1,11 +1,12 @@
-package dev.clockwise.mover.replication;
+package dev.clockwise.router.replication;
 
-import static dev.clockwise.mover.replication.ReplicatedFleet.ask;
-import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static dev.clockwise.router.testing.ReplicatedFleet.ask;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -13,7 +14,6 @@ import dev.clockwise.topology.document.Member.State;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,7 +104,7 @@ class RollingServerUpgradeTest {
     }
 
     @Test
-    void aValueThatTheOlderReplicaCannotHoldGetsAClearErrorAndAMoveStillWorks() throws Exception {
+    void aValueThatTheOlderReplicaCannotHoldGetsAClearError() throws Exception {
         RedisBinary redis8 = OtherServers.redis8();
         assumeTrue(!RedisServer.version().isAtLeast(7, 4), "the usual server must lack the expiry of fields");
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
@@ -119,10 +119,6 @@ class RollingServerUpgradeTest {
             assertThat(fleet.at("b", "HGET " + key + " f")).isEqualTo(bulk("old"));
 
             assertThat(client.ask("DEL " + key)).isEqualTo(":1\r\n");
-            fleet.move(topology -> topology.withReplicas(3));
-            assertThat(Stream.of("list0", "list1", "list2", "list3"))
-                    .allSatisfy(
-                            list -> assertThat(fleet.at("c", "LLEN " + list)).isEqualTo(client.ask("LLEN " + list)));
         }
     }
 }

@@ -1,13 +1,14 @@
-package dev.clockwise.mover.replication;
+package dev.clockwise.router.replication;
 
-import static dev.clockwise.mover.replication.ReplicatedFleet.await;
-import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
+import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.math.BigInteger;

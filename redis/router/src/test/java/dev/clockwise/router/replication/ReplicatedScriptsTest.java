@@ -1,13 +1,14 @@
-package dev.clockwise.mover.replication;
+package dev.clockwise.router.replication;
 
-import static dev.clockwise.mover.replication.ReplicatedFleet.ask;
-import static dev.clockwise.mover.replication.ReplicatedFleet.await;
-import static dev.clockwise.mover.replication.ReplicatedFleet.bulk;
+import static dev.clockwise.router.testing.ReplicatedFleet.ask;
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
@@ -203,7 +204,7 @@ class ReplicatedScriptsTest {
         try (ReplicatedFleet later = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT);
                 TestClient client = later.router.talk()) {
             String sha = sha(ask(client, "SCRIPT", "LOAD", ENQUEUE));
-            later.move(topology -> topology.withReplicas(2));
+            later.startReplication(topology -> topology.withReplicas(2));
 
             assertThat(client.ask("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
             assertThat(later.at(later.holders("{q}").get(1), "HGET {q}job1 data"))

@@ -1,0 +1,114 @@
+package dev.clockwise.mover.replication;
+
+import static dev.clockwise.mover.replication.FleetMoves.replicatedFleet;
+import static dev.clockwise.mover.replication.FleetMoves.withMover;
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.clockwise.mover.move.Loss;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Member;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The mover recovers a replicated fleet in which some keys have lost every in-sync copy. */
+class RecoveryTest {
+
+    private static final int KEYS = 300;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    @Tag("long")
+    void theLossOfMoreNodesThanReplicasWaitsForARecoveryThatNamesIt() throws Exception {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2);
+                TestClient client = fleet.router.talk()) {
+            fleet.fill(KEYS, "v");
+            String gone = fleet.keyAt("k", "a", "b");
+            fleet.kill("a");
+            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
+            fleet.kill("b");
+            assertThatThrownBy(() -> withMover(fleet, Mover::surveyLoss))
+                    .hasMessageContaining("a recovery needs every node");
+            fleet.start("a");
+            fleet.start("b");
+            await(() -> fleet.member("a").isInSync()
+                    && fleet.member("b").since() > fleet.member("c").since()
+                    && fleet.member("b").isInSync());
+            assertThat(client.ask("GET " + gone)).startsWith("-NODEDOWN").contains("clockwise recover");
+
+            Loss loss = withMover(fleet, Mover::surveyLoss);
+            assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
+            assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
+            fleet.awaitCalm();
+            for (int i = 0; i < KEYS; i++) {
+                boolean lost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
+                assertThat(client.ask("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aFleetThatRestartsFromItsDisksIsRecoveredWhole(@TempDir Path disks) throws Exception {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2)) {
+            fleet.fill(KEYS, "v");
+            List<String> ids = List.of("a", "b", "c");
+            for (String id : ids) {
+                fleet.snapshot(id, Files.createDirectory(disks.resolve(id)));
+            }
+            ids.forEach(fleet::kill);
+            fleet.start("a", "--dir", disks.resolve("a").toString());
+            fleet.start("b");
+            fleet.start("c", "--dir", disks.resolve("c").toString());
+            try (TestClient client = fleet.router.talk()) {
+                await(() -> client.ask("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
+            }
+            // A survey gives the empty node an incarnation. That must not make it look like one with data.
+            withMover(fleet, Mover::surveyLoss);
+            fleet.snapshot("b", Files.createDirectory(disks.resolve("empty")));
+            fleet.kill("b");
+            fleet.start("b", "--dir", disks.resolve("empty").toString());
+
+            Loss loss = withMover(fleet, Mover::surveyLoss);
+            assertThat(loss.gone()).isZero();
+            assertThat(loss.affected()).isEqualTo(1);
+            assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
+            fleet.assertPlaced(KEYS, "v");
+            assertThat(withMover(fleet, Mover::surveyLoss).isNothingToDo()).isTrue();
+        }
+    }
+
+    @Test
+    void aNodeThatCameBackEmptyCountsAgainWhenItLoadsItsSnapshot(@TempDir Path disk) throws Exception {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2)) {
+            fleet.fill(KEYS, "v");
+            fleet.snapshot("a", disk);
+            fleet.kill("a");
+            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
+            fleet.kill("b");
+            fleet.start("a");
+            fleet.start("b");
+            await(() -> fleet.member("a").missing() == Member.Missing.ALL);
+            String empty = fleet.member("a").incarnation();
+            fleet.kill("a");
+            fleet.start("a", "--dir", disk.toString());
+            await(() -> !fleet.member("a").incarnation().equals(empty));
+
+            Loss loss = withMover(fleet, Mover::surveyLoss);
+            assertThat(loss.gone()).isZero();
+            assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
+            fleet.assertPlaced(KEYS, "v");
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package dev.clockwise.router.sentinel;
+
+import static dev.clockwise.router.testing.WatchedPrimary.ask;
+import static dev.clockwise.router.testing.WatchedPrimary.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.WatchedPrimary;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that is a primary with Redis' own replicas, behind three real Sentinels. */
+@Tag("long")
+class SentinelFailoverTest {
+
+    private static final int PATIENT_MILLIS = 60_000;
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    /** Appends rising numbers to a list through the router, ten at a time, and notes what became of each. */
+    private static final class Writer {
+        final List<Integer> acknowledged = new CopyOnWriteArrayList<>();
+        final List<String> errors = new CopyOnWriteArrayList<>();
+        final AtomicInteger sent = new AtomicInteger();
+        private final AtomicBoolean done = new AtomicBoolean();
+        private final CompletableFuture<Void> running;
+
+        Writer(TestFleet fleet) {
+            running = CompletableFuture.runAsync(() -> write(fleet), task -> new Thread(task).start());
+        }
+
+        private void write(TestFleet fleet) {
+            try (TestClient talk = fleet.talk()) {
+                while (!done.get()) {
+                    int first = sent.getAndAdd(10);
+                    for (int i = first; i < first + 10; i++) {
+                        talk.send("RPUSH", "list", "" + i);
+                    }
+                    for (int i = first; i < first + 10; i++) {
+                        String reply = new String(talk.read(), StandardCharsets.UTF_8);
+                        boolean unused = reply.startsWith(":") ? acknowledged.add(i) : errors.add(reply);
+                    }
+                    Thread.sleep(5);
+                }
+            } catch (IOException | InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        void awaitMore() {
+            int before = acknowledged.size();
+            until(() -> acknowledged.size() > before + 50 || running.isDone());
+        }
+
+        void stop() {
+            done.set(true);
+            running.join();
+        }
+    }
+
+    private static List<Integer> list(RedisServer server) throws IOException {
+        return ask(server, "LRANGE list 0 -1")
+                .lines()
+                .filter(line -> line.matches("\\d+"))
+                .map(Integer::valueOf)
+                .toList();
+    }
+
+    @Test
+    void aPlannedFailoverLosesNoWriteAndFailsNone() throws Exception {
+        try (WatchedPrimary group = new WatchedPrimary(folder, PATIENT_MILLIS);
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")));
+                TestClient blocked = fleet.talk();
+                TestClient client = fleet.talk()) {
+            RedisServer old = group.primary();
+            Writer writer = new Writer(fleet);
+            String sha = client.ask("SCRIPT LOAD return(7)").split("\r\n", -1)[1];
+            blocked.send("BLPOP", "jobs", "0");
+            writer.awaitMore();
+
+            group.failOver();
+            until(() -> group.askSentinel(0, "SENTINEL MASTER shop").matches("(?s).*(wait_promotion|reconf_slaves).*")
+                    || !group.primary().equals(old));
+            client.send("MULTI\r\nINCR n\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
+            RedisServer successor = group.awaitSuccessor(old);
+            writer.awaitMore();
+            writer.stop();
+
+            assertThat(writer.errors).isEmpty();
+            assertThat(list(successor))
+                    .isEqualTo(IntStream.range(0, writer.sent.get()).boxed().toList());
+            assertThat(List.of(client.read(), client.read(), client.read()).get(2))
+                    .asString()
+                    .isEqualTo("*1\r\n:1\r\n");
+            assertThat(ask(successor, "GET n")).isEqualTo("$1\r\n1\r\n");
+            assertThat(blocked.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("another primary");
+            until(() -> client.ask("EVALSHA " + sha + " 0").equals(":7\r\n"));
+        }
+    }
+
+    @Test
+    void aCrashLosesOnlyWhatNoReplicaHadAndItsServerGetsNothingMore() throws Exception {
+        try (WatchedPrimary group = new WatchedPrimary(folder, 1000);
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")))) {
+            RedisServer old = group.primary();
+            Writer writer = new Writer(fleet);
+            writer.awaitMore();
+
+            old.close();
+            List<Integer> first = list(group.servers.get(1));
+            List<Integer> second = list(group.servers.get(2));
+            int beforeCrash = writer.sent.get();
+            RedisServer successor = group.awaitSuccessor(old);
+            writer.awaitMore();
+            // It comes back as a primary, and stays one for ten seconds.
+            try (RedisServer returned = RedisServer.start(old.port())) {
+                writer.awaitMore();
+                writer.stop();
+                assertThat(ask(returned, "INFO commandstats")).doesNotContain("cmdstat_rpush");
+            }
+
+            assertThat(list(successor))
+                    .isSorted()
+                    .doesNotHaveDuplicates()
+                    .containsAll(first)
+                    .containsAll(second)
+                    .containsAll(writer.acknowledged.stream()
+                            .filter(number -> number >= beforeCrash)
+                            .toList());
+            assertThat(writer.errors)
+                    .isNotEmpty()
+                    .allMatch(error -> error.matches("(?s)-(NODEDOWN|OUTCOMEUNKNOWN) .*"));
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aFrozenPrimaryGetsNothingAfterTheSwitch() throws Exception {
+        try (WatchedPrimary group = new WatchedPrimary(folder, 1000);
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")))) {
+            RedisServer old = group.primary();
+            Writer writer = new Writer(fleet);
+            writer.awaitMore();
+
+            old.signal("STOP");
+            RedisServer successor = group.awaitSuccessor(old);
+            int atSwitch = writer.sent.get();
+            writer.awaitMore();
+            old.signal("CONT");
+            writer.awaitMore();
+            writer.stop();
+
+            assertThat(list(old)).allMatch(number -> number < atSwitch);
+            assertThat(list(successor))
+                    .containsAll(writer.acknowledged.stream()
+                            .filter(number -> number >= atSwitch)
+                            .toList());
+        }
+    }
+
+    @Test
+    void aWrongLoginOrNameIsNamed() throws Exception {
+        try (WatchedPrimary group = new WatchedPrimary(folder, PATIENT_MILLIS)) {
+            String good = String.valueOf(group.node("a").address());
+            assertThat(error(group.address("shop"))).startsWith("-NODEDOWN").contains("add ?sentinel-password=");
+            assertThat(error(good.replace("/shop", "/shed")))
+                    .contains("watches no primary named shed")
+                    .doesNotContain("cret");
+        }
+    }
+
+    private String error(String address) throws IOException {
+        try (TestFleet fleet = TestFleet.ofNodes(folder, List.of(Node.of("a").withAddress(address)));
+                TestClient client = fleet.talk()) {
+            return client.ask("GET k");
+        }
+    }
+}
