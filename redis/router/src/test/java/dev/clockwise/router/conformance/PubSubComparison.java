@@ -1,114 +1,28 @@
-package dev.clockwise.router.pubsub;
+package dev.clockwise.router.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.Property;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A subscriber gets the same bytes from one real Redis, and through the router from four. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
-@Tag("every-redis")
-class PubSubConformanceTest {
+/** Checks that a subscriber gets the same bytes through the router as from one real Redis. */
+record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublish) {
 
-    private static final int CASES = 30;
     private static final int COMMANDS = 60;
 
     /** Redis 6.2 has no sharded channels, and 7.0 reworded the errors that the router gives to the other lines. */
     private static final Pattern SINCE_7 =
             Pattern.compile("SSUBSCRIBE|SUNSUBSCRIBE|spublish|CLIENT ID x|NONE x|GET none|EXISTS none");
 
-    private final List<RedisServer> nodes = new ArrayList<>();
-
-    private RedisServer redis;
-    private TestFleet fleet;
-
-    @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        redis = RedisServer.start();
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            RedisServer node = RedisServer.start();
-            nodes.add(node);
-            ports.add(node.port());
-        }
-        fleet = TestFleet.of(folder, ports);
-    }
-
-    @AfterAll
-    void close() throws Exception {
-        fleet.close();
-        redis.close();
-        for (RedisServer node : nodes) {
-            node.close();
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void aSubscriberSeesWhatOneRedisSends(int version) {
-        Property.checkSequence(
-                "channels in RESP" + version, CASES, PubSubConformanceTest::lines, lines -> compare(lines, version));
-    }
-
-    /** Each node reports its own keys, wherever the channel's name would belong. */
-    @Test
-    void nodesTellOfTheirOwnKeys() throws IOException {
-        for (RedisServer node : nodes) {
-            try (TestClient talk = new TestClient(node.port())) {
-                assertThat(talk.ask("CONFIG SET notify-keyspace-events KEA")).isEqualTo("+OK\r\n");
-            }
-        }
-        try (TestClient listener = fleet.talk();
-                TestClient writer = fleet.talk()) {
-            listener.ask("SUBSCRIBE __keyevent@0__:set");
-            for (int i = 0; i < 20; i++) {
-                writer.ask("SET key" + i + " v");
-                assertThat(text(listener.read())).contains("__keyevent@0__:set").endsWith("\r\nkey" + i + "\r\n");
-            }
-            listener.ask("RESET");
-            listener.ask("SUBSCRIBE __keyspace@0__:key7");
-            writer.ask("DEL key7 key8");
-            assertThat(text(listener.read())).contains("__keyspace@0__:key7").endsWith("\r\ndel\r\n");
-        }
-    }
-
-    /** A node that says nothing may have nothing to say, or have stopped: whoever listens is not left in doubt for long. */
-    @Test
-    void subscribersOfANodeThatStopsAreClosed(@TempDir Path own) throws Exception {
-        try (RedisServer node = RedisServer.start();
-                TestFleet alone = TestFleet.of(own, List.of(node.port()), Duration.ofMillis(500));
-                TestClient listener = alone.talk()) {
-            listener.ask("SUBSCRIBE a");
-            node.signal("STOP");
-            try {
-                assertThat(listener.isClosed()).isTrue();
-            } finally {
-                node.signal("CONT");
-            }
-        }
-    }
-
-    private static List<String> lines(SplittableRandom random) {
+    static List<String> lines(SplittableRandom random) {
         List<String> lines = new ArrayList<>();
         while (lines.size() < COMMANDS) {
             String line = line(random);
@@ -164,7 +78,7 @@ class PubSubConformanceTest {
         return List.of("a*", "*", "?b", "[ab]", "none*").get(random.nextInt(5));
     }
 
-    private void compare(List<String> lines, int version) {
+    void compare(List<String> lines, int version) {
         try (TestClient directly = new TestClient(redis.port());
                 TestClient routed = fleet.talk();
                 TestClient publisher = new TestClient(redis.port());
@@ -176,6 +90,7 @@ class PubSubConformanceTest {
                 boolean publishes = line.startsWith("publish") || line.startsWith("spublish");
                 if (publishes) {
                     assertThat(routedPublisher.ask(line)).as(line).isEqualTo(publisher.ask(line));
+                    afterPublish.run();
                 } else {
                     directly.send(TestClient.request(TestClient.words(line)));
                     routed.send(TestClient.request(TestClient.words(line)));

@@ -1,4 +1,4 @@
-package dev.clockwise.router.commands;
+package dev.clockwise.router.conformance;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -305,6 +305,17 @@ enum CommandFamily {
             "zintercard I K limit I",
             "zrange K 0 -1 withscores",
             "set K V",
+            "del K"),
+    SCRIPTS(
+            "eval return(redis.call('set',KEYS[1],ARGV[1])) 1 K V",
+            "eval return(redis.call('get',KEYS[1])) 1 K",
+            "eval return(redis.pcall('incrby',KEYS[1],ARGV[1])) 1 K I",
+            "eval return(redis.call('rpush',KEYS[1],unpack(ARGV))) 1 K V V",
+            "eval return(redis.call('rename',KEYS[1],KEYS[2])) 2 K K",
+            "eval return{KEYS[1],ARGV,false,7} 1 K V",
+            "eval return(ARGV[1]) 0 V",
+            "get K",
+            "lrange K 0 -1",
             "del K");
 
     private static final String[] VALUES = {

@@ -1,0 +1,24 @@
+package dev.clockwise.router.conformance;
+
+import dev.clockwise.router.testing.TestFleet;
+import java.nio.file.Path;
+
+/** Runs the conformance suite on four standalone servers. */
+class StandaloneConformanceTest extends CommandConformance {
+
+    @Override
+    TestFleet startFleet(Path folder) throws Exception {
+        return closeAfterAll(TestFleet.ofServers(folder, 4));
+    }
+
+    /** CI has time for four sequences. {@code -Dclockwise.cases=N} runs 12 times N. */
+    @Override
+    int cases() {
+        return Integer.getInteger("clockwise.cases") == null ? 4 : 12;
+    }
+
+    @Override
+    int subscriberCases() {
+        return 30;
+    }
+}

@@ -1,0 +1,72 @@
+package dev.clockwise.router.pubsub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Subscriptions that depend on individual nodes: keyspace notifications, and a node that hangs. */
+@Tag("long")
+@Tag("every-redis")
+class NodeSubscriptionsTest {
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    /** Each node reports its own keys, wherever the channel's name would belong. */
+    @Test
+    void nodesTellOfTheirOwnKeys(@TempDir Path folder) throws Exception {
+        List<Integer> ports = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            RedisServer node = resources.add(RedisServer.start());
+            ports.add(node.port());
+            try (TestClient talk = new TestClient(node.port())) {
+                assertThat(talk.ask("CONFIG SET notify-keyspace-events KEA")).isEqualTo("+OK\r\n");
+            }
+        }
+        try (TestFleet fleet = TestFleet.of(folder, ports);
+                TestClient listener = fleet.talk();
+                TestClient writer = fleet.talk()) {
+            listener.ask("SUBSCRIBE __keyevent@0__:set");
+            for (int i = 0; i < 20; i++) {
+                writer.ask("SET key" + i + " v");
+                assertThat(text(listener.read())).contains("__keyevent@0__:set").endsWith("\r\nkey" + i + "\r\n");
+            }
+            listener.ask("RESET");
+            listener.ask("SUBSCRIBE __keyspace@0__:key7");
+            writer.ask("DEL key7 key8");
+            assertThat(text(listener.read())).contains("__keyspace@0__:key7").endsWith("\r\ndel\r\n");
+        }
+    }
+
+    /** A node that says nothing may have nothing to say, or have stopped: whoever listens is not left in doubt for long. */
+    @Test
+    void subscribersOfANodeThatStopsAreClosed(@TempDir Path own) throws Exception {
+        try (RedisServer node = RedisServer.start();
+                TestFleet alone = TestFleet.of(own, List.of(node.port()), Duration.ofMillis(500));
+                TestClient listener = alone.talk()) {
+            listener.ask("SUBSCRIBE a");
+            node.signal("STOP");
+            try {
+                assertThat(listener.isClosed()).isTrue();
+            } finally {
+                node.signal("CONT");
+            }
+        }
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+}
