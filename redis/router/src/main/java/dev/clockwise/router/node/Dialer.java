@@ -1,6 +1,5 @@
 package dev.clockwise.router.node;
 
-import dev.clockwise.Node;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,7 +11,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,48 +31,35 @@ public final class Dialer {
     private final Killer killer = new Killer(this);
     private final Map<String, DoubtfulConnections> doubtful;
     private final Handshake.Step lastStep;
-    private Function<SentinelAddress, SentinelGroup> groups;
+    private final Function<SentinelAddress, PrimaryTracker> trackers;
 
     /**
      * A dialer for one of the environment's loops.
      *
      * @param doubtful a concurrent map that all dialers of a router share. Its key is a server's run id, or else its address
      * @param lastStep ends each handshake
+     * @param trackers finds the primaries of addresses that name Sentinels
      */
     public Dialer(
             Environment environment,
             EventLoop loop,
             NodeOptions options,
             Map<String, DoubtfulConnections> doubtful,
-            Handshake.Step lastStep) {
+            Handshake.Step lastStep,
+            Function<SentinelAddress, PrimaryTracker> trackers) {
         this.environment = environment;
         this.loop = loop;
         this.flush = new LoopFlush(loop);
         this.options = options;
         this.doubtful = doubtful;
         this.lastStep = lastStep;
-        Map<SentinelAddress, SentinelGroup> own = new ConcurrentHashMap<>();
-        this.groups = address -> own.computeIfAbsent(
-                address,
-                absent -> new SentinelGroup(
-                        address, new Dialer(environment, loop, options, doubtful, Handshake.Step.NONE)));
+        this.trackers = trackers;
     }
 
-    /** Lets this new dialer use the other's connections to Sentinels. */
-    public void shareSentinelsOf(Dialer other) {
-        groups = other.groups;
-    }
-
-    /** Who follows the primary at an address; null if it names no Sentinels. */
+    /** Returns the tracker of the primary at an address; null if it names no Sentinels. */
     @Nullable
-    SentinelGroup group(NodeAddress address) {
-        return address.group() == null ? null : groups.apply(address.group());
-    }
-
-    /** Returns the problems of a node's Sentinels. Thread-safe. */
-    public SentinelStatus sentinelStatus(Node node) {
-        SentinelGroup group = group(NodeAddress.of(node));
-        return group == null ? SentinelStatus.HEALTHY : group.status();
+    PrimaryTracker tracker(NodeAddress address) {
+        return address.group() == null ? null : trackers.apply(address.group());
     }
 
     /** How long to wait before the next connect, after so many failures in a row. */
@@ -126,12 +111,12 @@ public final class Dialer {
         NodeLink link = new NodeLink(listener, flush, protocol, options.limits(), memory());
         // Not at once: the new socket may get the number of one that was just closed. With epoll it would then get
         // that socket's events, which this turn of the loop still holds.
-        SentinelGroup group = group(address);
-        if (group == null) {
+        PrimaryTracker tracker = tracker(address);
+        if (tracker == null) {
             loop.execute(() -> connect(address, link, forClient));
             return link;
         }
-        CompletableFuture<?> unused = group.primary()
+        CompletableFuture<?> unused = tracker.primary()
                 .whenCompleteAsync(
                         (primary, problem) -> {
                             if (problem != null) {

@@ -61,7 +61,7 @@ public final class NodeConnection {
     private final List<Runnable> onWritable = new ArrayList<>();
     private final List<Runnable> onSettled = new ArrayList<>();
 
-    private final @Nullable SentinelGroup group;
+    private final @Nullable PrimaryTracker tracker;
     private final Failovers failovers = new Failovers();
     private State state = State.IDLE;
     private @Nullable NodeLink dialed;
@@ -96,7 +96,7 @@ public final class NodeConnection {
         Memory.Account account = dialer.memory().open(dialer.loop(), killer != null ? this::abort : null);
         this.queue = new CallQueue(errors, dialer, name, guard, account, this::endIfDone);
         this.calls = queue.calls;
-        this.group = dialer.group(errors.address());
+        this.tracker = dialer.tracker(errors.address());
     }
 
     /** A connection for many clients, which is not there yet. The observer hears whether the node can be reached. */
@@ -293,14 +293,14 @@ public final class NodeConnection {
             reconnect = null;
         }
         state = State.CONNECTING;
-        if (group != null) {
-            queue.held = group.join(failovers, dialer.loop());
+        if (tracker != null) {
+            queue.held = tracker.join(failovers, dialer.loop());
         }
         dialed = dialer.dial(errors.address(), protocol, new Events(), forClient);
     }
 
     /** What the node's Sentinels report. */
-    private final class Failovers implements SentinelGroup.Follower {
+    private final class Failovers implements PrimaryTracker.Follower {
         @Override
         public void hold(boolean held) {
             queue.held = held;
@@ -484,7 +484,7 @@ public final class NodeConnection {
         if (!closing) {
             boolean busy = why.kind() == Cause.Kind.BUSY;
             // Each attempt asks the Sentinels, so a missed switch is found soon.
-            failures = busy || group != null ? 1 : failures + 1;
+            failures = busy || tracker != null ? 1 : failures + 1;
             if (busy) {
                 observer.busy(node);
             } else if (served) {
@@ -523,8 +523,8 @@ public final class NodeConnection {
     }
 
     private void leaveGroupIfClosed() {
-        if (group != null && state == State.CLOSED) {
-            group.leave(failovers);
+        if (tracker != null && state == State.CLOSED) {
+            tracker.leave(failovers);
         }
     }
 

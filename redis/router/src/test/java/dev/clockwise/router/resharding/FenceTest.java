@@ -21,6 +21,7 @@ import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
@@ -41,7 +42,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -403,7 +403,7 @@ class FenceTest {
     private <T> CompletableFuture<T> dial(TopologySource source, Function<Dialer, CompletableFuture<T>> work) {
         EventLoop loop = loops.loops().get(0);
         return CompletableFuture.completedFuture(
-                        new Dialer(loops, loop, PATIENT, new ConcurrentHashMap<>(), new Fencing(source, loop, PATIENT)))
+                        Sentinels.newDialer(loops, loop, PATIENT, new Fencing(source, loop, PATIENT)))
                 .thenComposeAsync(work, loop);
     }
 
@@ -412,7 +412,7 @@ class FenceTest {
         setFence(direct, 5);
         direct.ask("CONFIG RESETSTAT");
         EventLoop loop = loops.loops().get(0);
-        Dialer dialer = new Dialer(loops, loop, PATIENT, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        Dialer dialer = Sentinels.newDialer(loops, loop, PATIENT, Handshake.Step.NONE);
         CompletableFuture<Value> reply = CompletableFuture.completedFuture(dialer)
                 .thenComposeAsync(unfenced -> InternalCommand.send(mover(unfenced, 3), "SET", "k", "1"), loop);
         assertThat(reply.join()).hasToString("OK");

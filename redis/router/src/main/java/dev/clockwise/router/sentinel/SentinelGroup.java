@@ -1,5 +1,9 @@
-package dev.clockwise.router.node;
+package dev.clockwise.router.sentinel;
 
+import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.PrimaryTracker;
+import dev.clockwise.router.node.SentinelAddress;
 import io.netty.channel.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It works in one event loop. {@link #join}, {@link #leave}, {@link #status} and {@link #primary} are thread-safe.
  */
-final class SentinelGroup {
+final class SentinelGroup implements PrimaryTracker {
 
     /** The event of a Sentinel that refuses the subscription. */
     static final String DEAF = "deaf";
@@ -40,23 +44,6 @@ final class SentinelGroup {
 
     /** After a failover the Sentinels need about two seconds to agree, so a shorter disagreement is not reported. */
     private static final int DISAGREEMENT_ROUNDS = 4;
-
-    /** A connection to the primary. It is called in its own event loop. */
-    interface Follower {
-        /** Calls must wait, or may go on. */
-        void hold(boolean held);
-
-        /** Another server is the primary now. A hold has ended. */
-        void switched();
-    }
-
-    /** Where the primary listens. */
-    record Server(String host, int port) {
-        @Override
-        public String toString() {
-            return host + ":" + port;
-        }
-    }
 
     private final SentinelAddress address;
     private final EventLoop loop;
@@ -85,18 +72,17 @@ final class SentinelGroup {
     /** The first round of questions. It ends with the primary, or fails with the reason. */
     private @Nullable CompletableFuture<Server> search;
 
-    /** The dialer's handshakes have no last step. */
-    SentinelGroup(SentinelAddress address, Dialer dialer) {
+    SentinelGroup(SentinelAddress address, EventLoop loop, Dialer dialer) {
         this.address = address;
-        this.loop = dialer.loop();
+        this.loop = loop;
         this.links = address.sentinels().stream()
                 .map(sentinel -> new SentinelLink(sentinel, address.name(), dialer, this::heard))
                 .toList();
         this.mostSentinels = links.size();
     }
 
-    /** A connection follows from now on. Returns whether its calls must wait. */
-    synchronized boolean join(Follower follower, EventLoop its) {
+    @Override
+    public synchronized boolean join(Follower follower, EventLoop its) {
         followers.put(follower, its);
         if (!polling) {
             polling = true;
@@ -105,7 +91,8 @@ final class SentinelGroup {
         return held;
     }
 
-    synchronized void leave(Follower follower) {
+    @Override
+    public synchronized void leave(Follower follower) {
         followers.remove(follower);
     }
 
@@ -124,7 +111,8 @@ final class SentinelGroup {
     }
 
     /** The primary for a new connection. That may be needed because the old one has failed, so the Sentinels are asked too. */
-    CompletableFuture<Server> primary() {
+    @Override
+    public CompletableFuture<Server> primary() {
         Server known = primary;
         if (known == null) {
             return CompletableFuture.completedFuture(this).thenComposeAsync(SentinelGroup::find, loop);

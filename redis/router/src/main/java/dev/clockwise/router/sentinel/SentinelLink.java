@@ -1,6 +1,14 @@
-package dev.clockwise.router.node;
+package dev.clockwise.router.sentinel;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.InternalCommand;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.PrimaryTracker;
+import dev.clockwise.router.node.PushListener;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -80,7 +88,7 @@ final class SentinelLink implements PushListener {
 
     private SentinelAnswer answer(Value master, Value server, Value replicas) {
         List<String> at = words(server);
-        SentinelGroup.Server primary = new SentinelGroup.Server(at.get(0), Integer.parseInt(at.get(1)));
+        PrimaryTracker.Server primary = new PrimaryTracker.Server(at.get(0), Integer.parseInt(at.get(1)));
         sentinels = 1 + Integer.parseInt(field(master, "num-other-sentinels"));
         Set<String> groupServers = new HashSet<>();
         if (replicas instanceof Value.Values listed) {

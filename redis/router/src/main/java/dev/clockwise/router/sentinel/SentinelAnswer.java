@@ -1,5 +1,6 @@
-package dev.clockwise.router.node;
+package dev.clockwise.router.sentinel;
 
+import dev.clockwise.router.node.PrimaryTracker;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.Set;
  * @param groupServers the primary and its replicas; empty if the Sentinel refuses to list them
  */
 record SentinelAnswer(
-        String sentinel, SentinelGroup.Server primary, String runId, long epoch, Set<String> groupServers) {
+        String sentinel, PrimaryTracker.Server primary, String runId, long epoch, Set<String> groupServers) {
 
     /** Returns whether both answers name the same primary at the same epoch. */
     boolean agreesWith(SentinelAnswer other) {

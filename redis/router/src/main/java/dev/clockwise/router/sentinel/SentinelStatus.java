@@ -1,4 +1,4 @@
-package dev.clockwise.router.node;
+package dev.clockwise.router.sentinel;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,10 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unreachable why each unreachable Sentinel cannot be asked
  * @param disagreement which primary each Sentinel names; null if they agree
- *
- * @hidden internal
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record SentinelStatus(
         List<String> unreachable, @Nullable String disagreement) {
 

@@ -1,0 +1,47 @@
+package dev.clockwise.router.sentinel;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.node.PrimaryTracker;
+import dev.clockwise.router.node.SentinelAddress;
+import io.netty.channel.EventLoop;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The connections to Sentinels that all dialers of a router share. They are opened on demand. Thread-safe. */
+public final class Sentinels {
+
+    private final Map<SentinelAddress, SentinelGroup> groups = new ConcurrentHashMap<>();
+    private final EventLoop loop;
+    private final Dialer dialer;
+
+    /** Creates an instance whose connections run in the given event loop. */
+    public Sentinels(Environment environment, EventLoop loop, NodeOptions options) {
+        this.loop = loop;
+        this.dialer =
+                new Dialer(environment, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE, this::tracker);
+    }
+
+    /** Returns a dialer that resolves Sentinel addresses, and shares no state with other dialers. */
+    public static Dialer newDialer(
+            Environment environment, EventLoop loop, NodeOptions options, Handshake.Step lastStep) {
+        Sentinels sentinels = new Sentinels(environment, loop, options);
+        return new Dialer(environment, loop, options, new ConcurrentHashMap<>(), lastStep, sentinels::tracker);
+    }
+
+    /** Returns the tracker of the primary at an address. */
+    public PrimaryTracker tracker(SentinelAddress address) {
+        return groups.computeIfAbsent(address, absent -> new SentinelGroup(address, loop, dialer));
+    }
+
+    /** Returns the problems of a node's Sentinels. */
+    public SentinelStatus status(Node node) {
+        SentinelAddress address = NodeAddress.of(node).group();
+        SentinelGroup group = address == null ? null : groups.get(address);
+        return group == null ? SentinelStatus.HEALTHY : group.status();
+    }
+}
