@@ -14,6 +14,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.PushListener;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.node.Role;
+import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.resp.Value;
@@ -23,7 +24,6 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +74,7 @@ public final class Nodes implements AutoCloseable {
         EventLoop loop = environment.loops().get(0);
         NodeOptions chosen =
                 options.apply(NodeOptions.of(kind + ProcessHandle.current().pid()));
-        Dialer dialer =
-                new Dialer(environment, loop, chosen, new ConcurrentHashMap<>(), new Fencing(source, loop, chosen));
+        Dialer dialer = Sentinels.newDialer(environment, loop, chosen, new Fencing(source, loop, chosen));
         return new Nodes(
                 loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> version), afterClose);
     }
@@ -105,7 +104,7 @@ public final class Nodes implements AutoCloseable {
                 NodeOptions.of(MOVER + "visit-" + ProcessHandle.current().pid()));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         EventLoop loop = loops.loops().get(0);
-        Dialer dialer = new Dialer(loops, loop, chosen, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        Dialer dialer = Sentinels.newDialer(loops, loop, chosen, Handshake.Step.NONE);
         return new Nodes(loop, (node, protocol) -> NodeConnection.mover(node, protocol, dialer, () -> 0), loops::close);
     }
 

@@ -9,6 +9,7 @@ import dev.clockwise.router.node.InternalCommand;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.wire.resp.Value;
 import io.netty.channel.EventLoop;
 import java.util.Collection;
@@ -16,7 +17,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
@@ -33,7 +33,7 @@ public final class Probes implements AutoCloseable {
 
     /** No connection is opened yet. */
     public Probes(NodeOptions options) {
-        dialer = new Dialer(loops, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        dialer = Sentinels.newDialer(loops, loop, options, Handshake.Step.NONE);
     }
 
     /** The reply to a command. It fails if that is an error, or does not come. */

@@ -10,12 +10,12 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.sentinel.Sentinels;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Asks servers for their view, over one connection each. Used in one event loop. */
@@ -27,7 +27,7 @@ final class ClusterPoller {
 
     ClusterPoller(ClusterAddress address, Environment environment, EventLoop loop, NodeOptions options) {
         this.address = address;
-        this.dialer = new Dialer(environment, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE);
+        this.dialer = Sentinels.newDialer(environment, loop, options, Handshake.Step.NONE);
     }
 
     /** Returns the view of the server at {@code HOST:PORT}. If no endpoint type is given, the server is asked for that too. */

@@ -7,6 +7,7 @@ import dev.clockwise.router.node.DoubtfulConnections;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -81,13 +82,18 @@ public final class Fleet implements AutoCloseable {
                 new Loops());
         Map<String, DoubtfulConnections> doubtful = new ConcurrentHashMap<>();
         PrimaryWatch primaries = new PrimaryWatch(loops.values());
-        Dialer firstDialer = null;
+        Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
         for (EventLoop loop : environment.loops()) {
-            Dialer dialer =
-                    new Dialer(environment, loop, options.nodes(), doubtful, lastStep(loop, primaries, greeting));
-            firstDialer = firstDialer == null ? dialer : firstDialer;
-            dialer.shareSentinelsOf(firstDialer);
-            loops.put(loop, new FleetLoop(environment, loop, dialer, state, cluster, primaries, loops.isEmpty()));
+            Dialer dialer = new Dialer(
+                    environment,
+                    loop,
+                    options.nodes(),
+                    doubtful,
+                    lastStep(loop, primaries, greeting),
+                    sentinels::tracker);
+            loops.put(
+                    loop,
+                    new FleetLoop(environment, loop, dialer, sentinels, state, cluster, primaries, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.loop().execute(loop::warm));
         checks = new HealthChecks(controlLoop(), state, primaries, options.checks());

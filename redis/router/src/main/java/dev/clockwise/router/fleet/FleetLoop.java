@@ -12,8 +12,9 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.node.NodeObserver;
 import dev.clockwise.router.node.RedisProtocol;
-import dev.clockwise.router.node.SentinelStatus;
 import dev.clockwise.router.node.Versions;
+import dev.clockwise.router.sentinel.SentinelStatus;
+import dev.clockwise.router.sentinel.Sentinels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -48,6 +49,7 @@ public final class FleetLoop {
     private final EventLoop loop;
 
     private final Dialer dialer;
+    private final Sentinels sentinels;
     private final FleetState state;
     private final @Nullable ClusterFeed cluster;
     private final NodeObserver observer;
@@ -93,6 +95,7 @@ public final class FleetLoop {
             Environment environment,
             EventLoop loop,
             Dialer dialer,
+            Sentinels sentinels,
             FleetState state,
             @Nullable ClusterFeed cluster,
             PrimaryWatch primaries,
@@ -101,6 +104,7 @@ public final class FleetLoop {
         this.environment = environment;
         this.loop = loop;
         this.dialer = dialer;
+        this.sentinels = sentinels;
         this.state = state;
         NodeObserver health = state.observer(first, node -> watchers.forEach(watcher -> watcher.connected(node)));
         this.observer = cluster == null ? primaries.observer(this, health) : health;
@@ -273,7 +277,7 @@ public final class FleetLoop {
 
     /** Returns the problems of a node's Sentinels. Thread-safe. */
     public SentinelStatus sentinelStatus(Node node) {
-        return dialer.sentinelStatus(node);
+        return sentinels.status(node);
     }
 
     /** Returns why some event loop cannot connect to a node; null if all can. Thread-safe. */
