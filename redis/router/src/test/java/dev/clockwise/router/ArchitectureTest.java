@@ -24,6 +24,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 Router.class,
                 List.of(
                         "dev.clockwise.router.node",
+                        "dev.clockwise.router.sentinel",
                         "dev.clockwise.router.fence",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.cluster",
