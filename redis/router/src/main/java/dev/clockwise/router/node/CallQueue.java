@@ -1,6 +1,8 @@
 package dev.clockwise.router.node;
 
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +14,19 @@ final class CallQueue implements PendingCalls.Listener {
     /** After so many times the patience for a reply a node that still sends, but not that reply, is given up too. */
     private static final int STUCK = 3;
 
-    final PendingCalls calls;
+    /** Senders should pause when this many bytes wait to be sent. */
+    private static final long MAX_WAITING_BYTES = 1 << 20;
+
+    private final PendingCalls calls;
+    private final List<Runnable> onWritable = new ArrayList<>();
+    private boolean closed;
+    private boolean down;
 
     /** Whether calls wait for the end of a failover. */
-    boolean held;
+    private boolean held;
 
     /** Whether the server may keep something for this connection, such as a watch. */
-    boolean stateful;
+    private boolean stateful;
 
     private final Dialer dialer;
     private final long patience;
@@ -65,12 +73,70 @@ final class CallQueue implements PendingCalls.Listener {
         return cause;
     }
 
+    PendingCalls calls() {
+        return calls;
+    }
+
+    /** Refuses all further calls. */
+    void close() {
+        closed = true;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Sets whether new calls fail at once, because the node is unreachable. */
+    void markDown(boolean down) {
+        this.down = down;
+    }
+
+    boolean isDown() {
+        return down;
+    }
+
+    void hold(boolean held) {
+        this.held = held;
+    }
+
+    boolean isStateful() {
+        return stateful;
+    }
+
+    void clearStateful() {
+        stateful = false;
+    }
+
+    boolean isWritable() {
+        if (!serving || held || guard.isWaiting()) {
+            return calls.waitingBytes() < MAX_WAITING_BYTES;
+        }
+        return link == null || link.isWritable();
+    }
+
+    void whenWritable(Runnable resume) {
+        onWritable.add(resume);
+    }
+
+    void resumeSenders() {
+        runAll(onWritable);
+    }
+
+    /** Runs and removes the callbacks. They may register new ones. */
+    static void runAll(List<Runnable> waiting) {
+        if (!waiting.isEmpty()) {
+            List<Runnable> ready = new ArrayList<>(waiting);
+            waiting.clear();
+            ready.forEach(Runnable::run);
+        }
+    }
+
     /** Sends a call, fails it, or lets it wait. Returns whether it waits. */
-    boolean add(Call call, boolean refused) {
+    boolean add(Call call) {
         long now = dialer.flush().nanoTime();
         call.begin(meter, now, name.present());
         call.deadline = now + patience;
-        if (refused) {
+        if (closed || down) {
             call.fail(errors.notSent(cause));
         } else if (!findRoom(call)) {
             call.fail(errors.noRoom(call.size()));
@@ -155,7 +221,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     void renameIfDue() {
-        if (serving && link != null && calls.waiting() == 0 && name.isBelow(nextName)) {
+        if (!closed && serving && link != null && calls.waiting() == 0 && name.isBelow(nextName)) {
             sendAhead(link, name.change(nextName));
         }
     }

@@ -1,5 +1,5 @@
 /**
- * One connection to one node. Begin at {@code NodeConnection}, which is its lifecycle. The {@code Dialer} opens a
+ * One connection to one node. Begin at {@code NodeConnection}; its state machine is {@code Connector}. The {@code Dialer} opens a
  * {@code NodeLink}, the {@code Handshake} accepts or refuses it, and the {@code CallQueue} gives each {@code Call} its reply.
  *
  * <p>A write without a reply puts its channel among the {@code DoubtfulConnections}. New calls wait until the
