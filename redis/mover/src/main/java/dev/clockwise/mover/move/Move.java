@@ -16,10 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * One attempt to move keys: copy ahead, then switch once. The sources alone serve until the switch. At any doubt it throws
  * {@link MoveException}, and the {@link Mover} begins again.
  */
-final class Move {
-    private static final int MOST_HOLDS = 5;
-
-    private static final Duration BACKOFF = Duration.ofMillis(250);
+final class Move implements Cutover.Copy {
 
     /** The commands that have waited get the servers first. */
     private static final Duration AFTER_SWITCH = Duration.ofMillis(50);
@@ -60,9 +57,7 @@ final class Move {
     static KnownKeys attempt(Job job, Revision found, MovingKeys moving) {
         Sides sides = Sides.of(moving);
         job.tally().step(Step.BEGIN);
-        Revision begun = job.document().publish(found.thenCopying(moving.after().topology()));
-        // The rest comes after the publish, because that ends the hold of the attempt before.
-        job.waits().pause(BACKOFF.multipliedBy((1L << job.tally().attempts()) / 4));
+        Revision begun = Cutover.begin(job, found.thenCopying(moving.after().topology()));
         try (Servers servers = new Servers(job, begun, sides)) {
             Move move = new Move(job, begun, moving, servers);
             try {
@@ -93,45 +88,37 @@ final class Move {
         replicas.await();
         rehearseHold();
 
-        for (int holds = 1; holds <= MOST_HOLDS; holds++) {
-            waits.await(copier.catchUp());
-            pauses.copyRestlessKeys();
-            if (holdAndSwitch(graceForLastCopy(holds))) {
-                secureCopy();
-                return;
-            }
+        if (!new Cutover(job, servers, barrier, begun.version()).run(this)) {
+            throw new MoveException("none of " + Cutover.MAX_HOLDS
+                    + " holds was short enough: try again with fewer writes, or raise --patience");
         }
-        throw new MoveException(
-                "none of " + MOST_HOLDS + " holds was short enough: try again with fewer writes, or raise --patience");
+        secureCopy();
     }
 
-    /**
-     * Returns false if the hold was given up. The copy then stays good: tracking goes on, and no plain document lets anybody
-     * remove it.
-     */
-    private boolean holdAndSwitch(Duration grace) {
-        Duration expected = copier.lastCopyTime();
-        tally.step(Step.HOLD);
-        Revision holding = document.publish(document.own().thenHolding(job.deadlineFor(expected))); // M5
-        tally.step(Step.SEAL);
-        if (!barrier.againstRouters(holding.version(), begun.version())) { // M6
-            pauses.release();
-            barrier.requireRouters(document.own().version());
-            tally.note("a hold was given up, because a router heard of it late: it is tried again");
-            return false;
-        }
+    @Override
+    public Duration catchUp() {
+        waits.await(copier.catchUp());
+        pauses.copyRestlessKeys();
+        return copier.lastCopyTime();
+    }
+
+    @Override
+    public boolean complete(Revision holding, Duration timeout) {
         tally.step(Step.LAST_COPY);
         CompletableFuture<Boolean> lastCopy = copier.finish(); // M7
-        if (!waits.isDoneWithin(lastCopy, expected.plus(grace)) || !waits.await(lastCopy)) {
-            pauses.release();
+        if (!waits.isDoneWithin(lastCopy, timeout) || !waits.await(lastCopy)) {
+            release(holding);
             tally.note("a hold was given up, because the last changes would take too long: it is tried again");
             waits.await(lastCopy);
             return false;
         }
-        servers.announceSwitch(holding.version());
-        tally.step(Step.SWITCH);
-        document.publishSwitch(); // M8. The copier rests, and gets no more work.
         return true;
+    }
+
+    /** The copy stays valid: tracking continues, and no plain document allows its removal. */
+    @Override
+    public void release(Revision holding) {
+        pauses.release();
     }
 
     /** Deletes at the targets what they are to receive. These are the keys that would leave them on the way back. */
@@ -179,11 +166,6 @@ final class Move {
             hasBigKeys = true;
             job.options().progress().found(big);
         });
-    }
-
-    /** A quarter of a second by default, and more with each hold. */
-    private Duration graceForLastCopy(int holds) {
-        return job.options().longestHold().multipliedBy(holds).dividedBy(12);
     }
 
     private void reportAndLookAround() {

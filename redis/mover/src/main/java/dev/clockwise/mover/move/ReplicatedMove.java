@@ -32,10 +32,7 @@ import java.util.stream.Stream;
  * holders too, so one refill and one switch are enough. At any doubt it throws {@link MoveException}, and the {@link Mover}
  * begins again.
  */
-final class ReplicatedMove {
-
-    private static final int MOST_HOLDS = 5;
-    private static final Duration BACKOFF = Duration.ofMillis(250);
+final class ReplicatedMove implements Cutover.Copy {
 
     /** When all routers hold the commands, those in flight get so long to reach their replicas. */
     private static final Duration DRAIN = Duration.ofMillis(50);
@@ -43,6 +40,7 @@ final class ReplicatedMove {
     private final Job job;
     private final Document document;
     private final Revision begun;
+    private final Membership membership;
     private final Servers servers;
     private final Replicas replicas;
     private final FenceBarrier barrier;
@@ -50,10 +48,11 @@ final class ReplicatedMove {
     /** Whether this move begins replication. Routers of the version before it copy nothing. */
     private final boolean first;
 
-    private ReplicatedMove(Job job, Revision begun, Servers servers) {
+    private ReplicatedMove(Job job, Revision begun, Membership membership, Servers servers) {
         this.job = job;
         this.document = job.document();
         this.begun = begun;
+        this.membership = membership;
         this.servers = servers;
         this.replicas = new Replicas(job, servers);
         this.first = begun.storedReplicas() == 1;
@@ -80,10 +79,9 @@ final class ReplicatedMove {
         copying = copying.withReplication(
                 Optional.of(section(copying, incarnations, job.options().forced())));
         Membership membership = Membership.of(copying);
-        Revision begun = job.document().publish(copying);
-        job.waits().pause(BACKOFF.multipliedBy((1L << job.tally().attempts()) / 4));
+        Revision begun = Cutover.begin(job, copying);
         try (Servers servers = new Servers(job, begun, sides)) {
-            new ReplicatedMove(job, begun, servers).run(membership, mixedFormats);
+            new ReplicatedMove(job, begun, membership, servers).run(mixedFormats);
         }
     }
 
@@ -129,7 +127,7 @@ final class ReplicatedMove {
         return topology.nodes().stream().filter(Node::isActive);
     }
 
-    private void run(Membership membership, boolean mixedFormats) {
+    private void run(boolean mixedFormats) {
         job.waits().meanwhile(this::lookAround);
         requireRouters();
         if (mixedFormats) {
@@ -147,12 +145,9 @@ final class ReplicatedMove {
             new Durability(job).ensure(servers.sources(), servers.targets());
         }
         barrier.prepareHold(begun.version());
-        for (int holds = 1; holds <= MOST_HOLDS; holds++) {
-            if (holdAndSwitch(membership)) {
-                return;
-            }
+        if (!new Cutover(job, servers, barrier, begun.version()).run(this)) {
+            throw new MoveException("routers heard late of each of " + Cutover.MAX_HOLDS + " holds: raise --patience");
         }
-        throw new MoveException("routers heard late of each of " + MOST_HOLDS + " holds: raise --patience");
     }
 
     private void requireRouters() {
@@ -169,26 +164,25 @@ final class ReplicatedMove {
         }
     }
 
+    @Override
+    public Duration catchUp() {
+        return DRAIN;
+    }
+
     /** K13. The new holders get all writes under the hold too, so nothing is left to copy. */
-    private boolean holdAndSwitch(Membership membership) {
-        job.tally().step(Step.HOLD);
-        Revision holding = document.publish(document.own().thenHolding(job.deadlineFor(DRAIN)));
-        job.tally().step(Step.SEAL);
-        if (!barrier.againstRouters(holding.version(), begun.version())) { // M6
-            document.publish(holding.thenCopying(holding.next().orElseThrow()));
-            barrier.requireRouters(document.own().version());
-            job.tally().note("a hold was given up, because a router heard of it late: it is tried again");
-            return false;
-        }
+    @Override
+    public boolean complete(Revision holding, Duration timeout) {
         job.waits().pause(DRAIN);
         if (holding.nextStoredReplicas() == 1) {
             // No router will enter the next version. A late copy must not overwrite a write under it.
             replicas.enter(membership.withVersion(holding.version() + 1));
         }
-        servers.announceSwitch(holding.version());
-        job.tally().step(Step.SWITCH);
-        document.publishSwitch();
         return true;
+    }
+
+    @Override
+    public void release(Revision holding) {
+        document.publish(holding.thenCopying(holding.next().orElseThrow()));
     }
 
     private void lookAround() {

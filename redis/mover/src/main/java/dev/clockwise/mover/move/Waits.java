@@ -1,7 +1,7 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Backoff;
+import dev.clockwise.router.node.Backoff;
 import dev.clockwise.router.node.Environment;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.function.Function;
 /** The clock and the waits of one mover. A wait throws {@link MoveException}. Only {@link #stop} is thread-safe. */
 final class Waits {
     private static final Duration TICK = Duration.ofMillis(200);
-    private static final Backoff RETRY_BACKOFF = new Backoff(100, 1_000);
+    private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(100, 1_000);
 
     private final Environment environment;
     private final EventLoop loop;
