@@ -198,6 +198,12 @@
       </dependency>
       <dependency>
         <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-mover</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-server</artifactId>
         <version>${project.version}</version>
       </dependency>

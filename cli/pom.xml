@@ -95,6 +95,12 @@
 
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-mover</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-testkit</artifactId>
       <scope>test</scope>
     </dependency>

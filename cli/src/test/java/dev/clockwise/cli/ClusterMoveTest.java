@@ -1,13 +1,13 @@
 package dev.clockwise.cli;
 
-import static dev.clockwise.cli.trial.ClusterNodes.PASSWORD;
-import static dev.clockwise.cli.trial.ClusterNodes.ask;
-import static dev.clockwise.cli.trial.ClusterNodes.askAll;
-import static dev.clockwise.cli.trial.ClusterNodes.assertAgree;
-import static dev.clockwise.cli.trial.ClusterNodes.id;
-import static dev.clockwise.cli.trial.ClusterNodes.server;
-import static dev.clockwise.cli.trial.ClusterNodes.until;
-import static dev.clockwise.cli.trial.ClusterNodes.view;
+import static dev.clockwise.mover.cluster.ClusterNodes.PASSWORD;
+import static dev.clockwise.mover.cluster.ClusterNodes.ask;
+import static dev.clockwise.mover.cluster.ClusterNodes.askAll;
+import static dev.clockwise.mover.cluster.ClusterNodes.assertAgree;
+import static dev.clockwise.mover.cluster.ClusterNodes.id;
+import static dev.clockwise.mover.cluster.ClusterNodes.server;
+import static dev.clockwise.mover.cluster.ClusterNodes.until;
+import static dev.clockwise.mover.cluster.ClusterNodes.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalCluster;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The verbs on one real cluster with a password. Each test leaves the slots as it found them. */
 @Tag("long")
@@ -218,75 +217,13 @@ class ClusterMoveTest {
         run(0, "move", "--yes --reverse");
     }
 
-    /** The steps are those that a mover has done before it died. Slots that it did not want are moved back. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "import",
-                "migrate",
-                "import migrate",
-                "import migrate one",
-                "import migrate one forget",
-                "import migrate one two own"
-            })
-    void anOpenSlotIsNamedAndClosed(String steps) {
-        askAll(first, List.of("SET {b}one 1", "SET {b}two 2"));
-        String slot = "CLUSTER SETSLOT " + SLOT;
-        for (String step : steps.split(" ", -1)) {
-            assertThat(
-                            switch (step) {
-                                case "import" -> ask(second, slot + " IMPORTING " + id(first));
-                                case "migrate" -> ask(first, slot + " MIGRATING " + id(second));
-                                case "forget" -> ask(second, slot + " STABLE");
-                                case "own" -> ask(second, slot + " NODE " + id(second));
-                                default ->
-                                    ask(
-                                            first,
-                                            "MIGRATE 127.0.0.1 " + second.port() + " {b}" + step + " 0 60000 AUTH "
-                                                    + PASSWORD);
-                            })
-                    .isEqualTo("+OK");
-        }
-        if (!steps.endsWith("own")) {
-            assertThat(run(1, "check", "").text()).contains("open-slots", "slots are open: " + SLOT);
-        }
-        run(0, "move", "--yes --weight " + server(first) + "=1");
-        assertAgree(cluster.primaries());
-        LocalRedis owner = ask(first, "EXISTS {b}one").equals("1") ? first : second;
-        assertThat(ask(owner, "MGET {b}one {b}two")).isEqualTo("1\n2");
-        if (!table().equals(table)) {
-            restoreTable();
-        }
-    }
-
-    /** The plan has evened the shares out by another slot than the one that was open. */
-    private void restoreTable() {
-        cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
-        for (int i = 0; i < 2; i++) {
-            LocalRedis owner = cluster.primaries().get(i);
-            LocalRedis other = cluster.primaries().get(1 - i);
-            ClusterMember.Range own = table.get(i).get(0);
-            for (ClusterMember.Range range : view(other).self().slots()) {
-                if (range.first() >= own.first() && range.first() <= own.last()) {
-                    String slot = "CLUSTER SETSLOT " + range.first();
-                    until(
-                            "the epoch is known",
-                            () -> view(owner).epoch() >= view(other).self().epoch());
-                    askAll(owner, List.of(slot + " IMPORTING " + id(other), slot + " NODE " + id(owner)));
-                    ask(other, slot + " NODE " + id(owner));
-                }
-            }
-        }
-    }
-
     @Test
-    void oldKeysAtATargetAreNotBroughtBack() {
-        ask(first, "SET {b}one new");
+    void anOpenSlotIsNamedByCheckAndAFailedCancelReportsItsCause() {
         askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
+        assertThat(run(1, "check", "").text()).contains("open-slots", "slots are open: " + SLOT);
         assertThat(run(2, "move", "--cancel").err()).contains("such as \"{b}old\"");
         askAll(second, List.of("ASKING", "DEL {b}old"));
-        run(0, "move", "--cancel");
-        assertThat(ask(first, "GET {b}one")).isEqualTo("new");
+        run(0, "move", "--yes --weight " + server(first) + "=1");
     }
 
     @Test

@@ -1,16 +1,16 @@
 package dev.clockwise.cli;
 
-import static dev.clockwise.cli.trial.ClusterNodes.ask;
-import static dev.clockwise.cli.trial.ClusterNodes.id;
-import static dev.clockwise.cli.trial.ClusterNodes.server;
-import static dev.clockwise.cli.trial.ClusterNodes.until;
-import static dev.clockwise.cli.trial.ClusterNodes.view;
+import static dev.clockwise.mover.cluster.ClusterNodes.ask;
+import static dev.clockwise.mover.cluster.ClusterNodes.id;
+import static dev.clockwise.mover.cluster.ClusterNodes.server;
+import static dev.clockwise.mover.cluster.ClusterNodes.until;
+import static dev.clockwise.mover.cluster.ClusterNodes.view;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.trial.ClusterNodes;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
+import dev.clockwise.mover.cluster.ClusterNodes;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.testkit.Peer;

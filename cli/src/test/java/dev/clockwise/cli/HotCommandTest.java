@@ -2,7 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.trial.ClusterNodes;
+import dev.clockwise.mover.cluster.ClusterNodes;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.BufferedReader;

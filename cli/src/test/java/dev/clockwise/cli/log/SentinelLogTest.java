@@ -3,7 +3,7 @@ package dev.clockwise.cli.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.trial.ClusterNodes;
+import dev.clockwise.mover.cluster.ClusterNodes;
 import dev.clockwise.router.Router;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.mover.cluster.ClusterNodes;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;

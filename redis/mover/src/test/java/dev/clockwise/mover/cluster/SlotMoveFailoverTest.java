@@ -1,31 +1,29 @@
-package dev.clockwise.cli;
+package dev.clockwise.mover.cluster;
 
-import static dev.clockwise.cli.trial.ClusterNodes.ask;
-import static dev.clockwise.cli.trial.ClusterNodes.askAll;
-import static dev.clockwise.cli.trial.ClusterNodes.server;
-import static dev.clockwise.cli.trial.ClusterNodes.until;
-import static dev.clockwise.cli.trial.ClusterNodes.view;
+import static dev.clockwise.mover.cluster.ClusterNodes.ask;
+import static dev.clockwise.mover.cluster.ClusterNodes.askAll;
+import static dev.clockwise.mover.cluster.ClusterNodes.server;
+import static dev.clockwise.mover.cluster.ClusterNodes.until;
+import static dev.clockwise.mover.cluster.ClusterNodes.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.mover.copy.Throttle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.JsonNode;
 
 /** A primary is replaced while a mover has one of its slots open. */
 @Tag("long")
-@ExtendWith(StateFolder.class)
-class ClusterFailoverTest {
+class SlotMoveFailoverTest {
     private static final int KEYS = 120;
 
     @Test
@@ -43,15 +41,11 @@ class ClusterFailoverTest {
     private static void trial(String side, String how) throws Exception {
         assumeFalse(RedisBinary.chosen().isAtLeast(8, 4), "this server opens no slots");
         try (LocalCluster cluster = LocalCluster.start(3, 1)) {
-            String change = " -t " + cluster.name() + " --weight "
-                    + server(cluster.primaries().get(1)) + "=1.002";
-            JsonNode transfer = CommandRun.expecting(0, "plan --json" + change)
-                    .json()
-                    .get("slots")
-                    .get(0);
-            assertThat(transfer.get("from").asString())
-                    .isEqualTo(server(cluster.primaries().get(0)));
-            int slot = Integer.parseInt(transfer.get("ranges").get(0).asString().split("-", -1)[0]);
+            ClusterOperator operator = new ClusterOperator(cluster.name());
+            SlotGoal goal = operator.planWeight(cluster.primaries().get(1), "1.002");
+            SlotTransfer transfer = goal.transfers(operator.snapshot()).get(0);
+            assertThat(transfer.source()).isEqualTo(server(cluster.primaries().get(0)));
+            int slot = transfer.slots().get(0);
             List<LocalRedis> primaries = new ArrayList<>(cluster.primaries());
             int tag = askAll(
                             primaries.get(0),
@@ -66,8 +60,8 @@ class ClusterFailoverTest {
                     primaries.get(0),
                     keys.stream().map(key -> "SET " + key + " " + key).toList());
 
-            CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
-                    () -> CommandRun.expecting(0, "move --yes --throttle 40keys/s" + change),
+            CompletableFuture<Void> move = CompletableFuture.runAsync(
+                    () -> operator.move(goal, new Throttle(Throttle.DEFAULT.delay(), 40, 0)),
                     task -> new Thread(task).start());
             // The mover waits for a second behind its first keys. Both replicas must have that step, for they copy
             // asynchronously.
@@ -100,9 +94,12 @@ class ClusterFailoverTest {
                     .isEqualTo(keys);
             assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("0");
             assertThat(view(primaries.get(1)).self().slotCount()).isBetween(5468, 5469);
-            assertThat(CommandRun.expecting(1, "check -t " + cluster.name()).text())
-                    .doesNotContain("open-slots", "nodes-disagree", "uncovered-slots");
-            CommandRun.expecting(0, "move --yes --reverse -t " + cluster.name());
+            ClusterSnapshot after = operator.snapshot();
+            assertThat(after.open()).isEmpty();
+            assertThat(after.disagreeing()).isEmpty();
+            assertThat(after.uncovered()).isEmpty();
+            assertThat(goal.fits(after)).isTrue();
+            operator.move(goal.reversed(after), Throttle.DEFAULT);
             assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("" + KEYS);
         }
     }

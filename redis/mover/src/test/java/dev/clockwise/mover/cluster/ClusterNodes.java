@@ -1,6 +1,7 @@
-package dev.clockwise.cli.trial;
+package dev.clockwise.mover.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.local.LocalRedis;
@@ -8,8 +9,11 @@ import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.testkit.TestClient;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,17 +39,27 @@ public final class ClusterNodes {
 
     /** The same for a pipeline. */
     public static List<String> askAll(LocalRedis node, List<String> lines) {
-        try (TestClient talk = Replies.connect(node.port())) {
+        try (TestClient talk = new TestClient(node.port())) {
             talk.ask("AUTH " + PASSWORD);
-            Replies.request(talk, lines);
+            ByteArrayOutputStream requests = new ByteArrayOutputStream();
+            lines.forEach(line -> requests.writeBytes(TestClient.request(TestClient.words(line))));
+            talk.send(requests.toByteArray());
             List<String> replies = new ArrayList<>();
             while (replies.size() < lines.size()) {
-                replies.add(String.join("\n", Replies.flat(Replies.next(talk))).strip());
+                replies.add(values(new String(talk.read(), StandardCharsets.UTF_8)));
             }
             return replies;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static String values(String reply) {
+        return reply.lines()
+                .filter(line -> !line.startsWith("*") && !line.startsWith("$"))
+                .map(line -> line.startsWith(":") ? line.substring(1) : line)
+                .collect(Collectors.joining("\n"))
+                .strip();
     }
 
     /** The cluster as a node sees it. */
@@ -75,6 +89,10 @@ public final class ClusterNodes {
 
     /** Waits until something holds. */
     public static void until(String what, Callable<Boolean> condition) {
-        Program.until(what, condition);
+        await(what)
+                .atMost(Duration.ofMinutes(10))
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .until(condition);
     }
 }

@@ -1,0 +1,140 @@
+package dev.clockwise.mover.cluster;
+
+import static dev.clockwise.mover.cluster.ClusterNodes.PASSWORD;
+import static dev.clockwise.mover.cluster.ClusterNodes.ask;
+import static dev.clockwise.mover.cluster.ClusterNodes.askAll;
+import static dev.clockwise.mover.cluster.ClusterNodes.assertAgree;
+import static dev.clockwise.mover.cluster.ClusterNodes.id;
+import static dev.clockwise.mover.cluster.ClusterNodes.until;
+import static dev.clockwise.mover.cluster.ClusterNodes.view;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.router.cluster.ClusterMember;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The mover closes slots that a dead mover left open. Each test leaves the slots as it found them. */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class OpenSlotRecoveryTest {
+    /** The slot of the tag {@code {b}}, which the first primary owns. */
+    private static final int SLOT = 3300;
+
+    private LocalCluster cluster;
+    private LocalRedis first;
+    private LocalRedis second;
+    private ClusterOperator operator;
+    private List<List<ClusterMember.Range>> table;
+
+    @BeforeAll
+    void start() throws Exception {
+        cluster = LocalCluster.start(
+                2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "15000");
+        first = cluster.primaries().get(0);
+        second = cluster.primaries().get(1);
+        operator = new ClusterOperator(cluster.name().replace("//", "//:" + PASSWORD + "@"));
+        table = table();
+    }
+
+    @AfterEach
+    void allIsAsBefore() {
+        cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
+        assertThat(table()).isEqualTo(table);
+        assertAgree(cluster.primaries());
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private List<List<ClusterMember.Range>> table() {
+        return cluster.primaries().stream()
+                .map(primary -> view(primary).self().slots())
+                .toList();
+    }
+
+    /** The steps are those that a mover has done before it died. Slots that it did not want are moved back. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "import",
+                "migrate",
+                "import migrate",
+                "import migrate one",
+                "import migrate one forget",
+                "import migrate one two own"
+            })
+    void anOpenSlotIsNamedAndClosed(String steps) {
+        askAll(first, List.of("SET {b}one 1", "SET {b}two 2"));
+        String slot = "CLUSTER SETSLOT " + SLOT;
+        for (String step : steps.split(" ", -1)) {
+            assertThat(
+                            switch (step) {
+                                case "import" -> ask(second, slot + " IMPORTING " + id(first));
+                                case "migrate" -> ask(first, slot + " MIGRATING " + id(second));
+                                case "forget" -> ask(second, slot + " STABLE");
+                                case "own" -> ask(second, slot + " NODE " + id(second));
+                                default ->
+                                    ask(
+                                            first,
+                                            "MIGRATE 127.0.0.1 " + second.port() + " {b}" + step + " 0 60000 AUTH "
+                                                    + PASSWORD);
+                            })
+                    .isEqualTo("+OK");
+        }
+        if (!steps.endsWith("own")) {
+            assertThat(operator.snapshot().open()).containsExactly(SLOT);
+        }
+        operator.move(operator.planWeight(first, "1"), Throttle.DEFAULT);
+        assertAgree(cluster.primaries());
+        LocalRedis owner = ask(first, "EXISTS {b}one").equals("1") ? first : second;
+        assertThat(ask(owner, "MGET {b}one {b}two")).isEqualTo("1\n2");
+        if (!table().equals(table)) {
+            restoreTable();
+        }
+    }
+
+    /** The plan has evened the shares out by another slot than the one that was open. */
+    private void restoreTable() {
+        cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
+        for (int i = 0; i < 2; i++) {
+            LocalRedis owner = cluster.primaries().get(i);
+            LocalRedis other = cluster.primaries().get(1 - i);
+            ClusterMember.Range own = table.get(i).get(0);
+            for (ClusterMember.Range range : view(other).self().slots()) {
+                if (range.first() >= own.first() && range.first() <= own.last()) {
+                    String slot = "CLUSTER SETSLOT " + range.first();
+                    until(
+                            "the epoch is known",
+                            () -> view(owner).epoch() >= view(other).self().epoch());
+                    askAll(owner, List.of(slot + " IMPORTING " + id(other), slot + " NODE " + id(owner)));
+                    ask(other, slot + " NODE " + id(owner));
+                }
+            }
+        }
+    }
+
+    @Test
+    void oldKeysAtATargetAreNotBroughtBack() {
+        ask(first, "SET {b}one new");
+        askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
+        ClusterMover.Result refused = operator.cancel();
+        assertThat(refused.end()).isEqualTo(ClusterMover.End.FAILED);
+        assertThat(refused.problem()).contains("such as \"{b}old\"");
+        askAll(second, List.of("ASKING", "DEL {b}old"));
+        assertThat(operator.cancel().end()).isEqualTo(ClusterMover.End.CANCELLED);
+        assertThat(ask(first, "GET {b}one")).isEqualTo("new");
+    }
+}
