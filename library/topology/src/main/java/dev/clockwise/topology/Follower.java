@@ -23,7 +23,7 @@ final class Follower implements Store.Watcher {
     /** Held from a read until its result is adopted. Else a slow read would look like a store that ran back. */
     final Object turn = new Object();
     /** Used under {@link #turn}. */
-    final KnownDocuments known = new KnownDocuments();
+    private final KnownDocuments known = new KnownDocuments();
 
     private final Store store;
     private final TopologyFeed feed;
@@ -182,6 +182,11 @@ final class Follower implements Store.Watcher {
     @Nullable
     Found last() {
         return last;
+    }
+
+    /** Returns the document of a revision, in the format of its predecessor. Call it under {@link #turn}. */
+    byte[] serialize(Revision revision, Store.Content previous) {
+        return known.write(revision, previous);
     }
 
     /** Serves a revision that the store holds. Call it under {@link #turn}. */

@@ -84,7 +84,7 @@ final class Publisher {
                 }
                 requireEpoch(before.topology(), next.topology());
                 next.requireReplicationKept(before);
-                byte[] document = follower.known.write(next, found.content());
+                byte[] document = follower.serialize(next, found.content());
                 if (history.publish(found.content(), before, next, document, command)) {
                     follower.adopt(next, document);
                     return next;

@@ -2,41 +2,29 @@ package dev.clockwise.topology.document;
 
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.BucketJumpRule;
-import java.util.List;
 import java.util.Optional;
 
 /** The type jump with the option {@code buckets}: nodes name their buckets. */
-final class BucketJumpFormat implements PlacementFormat<BucketJumpRule> {
+final class BucketJumpFormat extends PlacementFormat<BucketJumpRule> {
 
-    @Override
-    public String type() {
-        return "jump";
+    BucketJumpFormat() {
+        super("jump", BucketJumpRule.class, OptionReader.withPositionHash("type", "buckets"));
     }
 
     @Override
-    public Class<BucketJumpRule> rules() {
-        return BucketJumpRule.class;
-    }
-
-    @Override
-    public List<String> options() {
-        return OptionReader.withPositionHash("type", "buckets");
-    }
-
-    @Override
-    public Optional<PointField> pointField() {
+    Optional<PointField> pointField() {
         return Optional.of(RangeField.BUCKETS);
     }
 
     @Override
-    public BucketJumpRule read(OptionReader options) {
+    BucketJumpRule read(OptionReader options) {
         int buckets = (int) options.require("buckets").integer("buckets", 1, BucketJumpRule.MAX_BUCKETS);
         PositionHash keyHash = options.positionHash();
         return options.check("space", () -> new BucketJumpRule(keyHash, buckets));
     }
 
     @Override
-    public void write(BucketJumpRule jump, OptionWriter options) {
+    void write(BucketJumpRule jump, OptionWriter options) {
         options.integer("buckets", jump.buckets());
         options.positionHash(jump.keyHash());
     }

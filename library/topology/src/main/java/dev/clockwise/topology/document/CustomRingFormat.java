@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Any other ring, as data. */
-final class CustomRingFormat implements PlacementFormat<RingRule> {
+final class CustomRingFormat extends PlacementFormat<RingRule> {
 
     private static final String GIVEN = "given";
     private static final String SIGNED = "signed";
@@ -35,45 +35,37 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
                     Arrays.stream(WeightCount.values()), Arrays.stream(RoundedPointCount.values()))
             .collect(Collectors.toMap(PointCount::toString, count -> count, (a, b) -> a, LinkedHashMap::new));
 
-    @Override
-    public String type() {
-        return "custom-ring";
+    CustomRingFormat() {
+        super(
+                "custom-ring",
+                RingRule.class,
+                List.of(
+                        "type",
+                        "space",
+                        "hash",
+                        "cut",
+                        "keyHash",
+                        "keyCut",
+                        "pointsPerLabel",
+                        "label",
+                        "points",
+                        "count",
+                        "tag",
+                        "tagPrefixes",
+                        "keyPrefix",
+                        "positions",
+                        "boundary",
+                        "tie",
+                        "maxPoints"));
     }
 
     @Override
-    public Class<RingRule> rules() {
-        return RingRule.class;
-    }
-
-    @Override
-    public List<String> options() {
-        return List.of(
-                "type",
-                "space",
-                "hash",
-                "cut",
-                "keyHash",
-                "keyCut",
-                "pointsPerLabel",
-                "label",
-                "points",
-                "count",
-                "tag",
-                "tagPrefixes",
-                "keyPrefix",
-                "positions",
-                "boundary",
-                "tie",
-                "maxPoints");
-    }
-
-    @Override
-    public Optional<PointField> pointField() {
+    Optional<PointField> pointField() {
         return Optional.of(PointListField.POINTS);
     }
 
     @Override
-    public RingRule read(OptionReader options) {
+    RingRule read(OptionReader options) {
         Space space = options.space();
         RingRule ring = hasGivenPoints(options) ? readGiven(options, space) : readLabelled(options, space);
         PositionHash keys = options.withTagPrefixes(readKeyHash(options, ring.keyHash()))
@@ -174,7 +166,7 @@ final class CustomRingFormat implements PlacementFormat<RingRule> {
     }
 
     @Override
-    public void write(RingRule ring, OptionWriter options) {
+    void write(RingRule ring, OptionWriter options) {
         options.space(ring.keyHash().space());
         if (ring.hasGivenPoints()) {
             options.hash("hash", "cut", ring.keyHash());

@@ -6,45 +6,37 @@ import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.placement.RingRule;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * A dialect: its name in the field {@value #FIELD}, where other placements have a type, and its parameters.
- *
- * @param dialect the dialect
  */
-record DialectFormat(Dialect dialect) implements PlacementFormat<DialectRule> {
+final class DialectFormat extends PlacementFormat<DialectRule> {
 
     /** The field that names a dialect. */
     static final String FIELD = "dialect";
 
+    private final Dialect dialect;
+
+    DialectFormat(Dialect dialect) {
+        super(
+                dialect.name(),
+                DialectRule.class,
+                Stream.concat(Stream.of(FIELD), dialect.parameters().stream().map(Parameter::name))
+                        .toList());
+        this.dialect = dialect;
+    }
+
     @Override
-    public String keyField() {
+    String keyField() {
         return FIELD;
-    }
-
-    @Override
-    public String type() {
-        return dialect.name();
-    }
-
-    @Override
-    public Class<DialectRule> rules() {
-        return DialectRule.class;
-    }
-
-    @Override
-    public List<String> options() {
-        return Stream.concat(Stream.of(FIELD), dialect.parameters().stream().map(Parameter::name))
-                .toList();
     }
 
     /** Tokens where they are points of a ring, slots where they are numbers of partitions. */
     @Override
-    public Optional<PointField> pointField() {
+    Optional<PointField> pointField() {
         DialectRule rule = dialect.rule();
         if (rule.spaceOfGivenPoints().isEmpty()) {
             return Optional.empty();
@@ -55,7 +47,7 @@ record DialectFormat(Dialect dialect) implements PlacementFormat<DialectRule> {
     }
 
     @Override
-    public DialectRule read(OptionReader options) {
+    DialectRule read(OptionReader options) {
         Map<String, String> chosen = new LinkedHashMap<>();
         for (Parameter parameter : dialect.parameters()) {
             Value value = options.find(parameter.name());
@@ -76,7 +68,7 @@ record DialectFormat(Dialect dialect) implements PlacementFormat<DialectRule> {
     }
 
     @Override
-    public void write(DialectRule rule, OptionWriter options) {
+    void write(DialectRule rule, OptionWriter options) {
         rule.chosen().forEach((name, value) -> {
             boolean number = dialect.parameters().stream()
                     .anyMatch(parameter -> parameter.name().equals(name) && parameter.isNumber());

@@ -6,39 +6,30 @@ import java.util.Optional;
 
 /**
  * A ring that has nothing to say but that nodes name their points, and in which field.
- *
- * @param rule the ring, with the usual greatest number of points
- * @param points the field
  */
-record GivenRingFormat(RingRule rule, PointField points) implements PlacementFormat<RingRule> {
+final class GivenRingFormat extends PlacementFormat<RingRule> {
 
-    @Override
-    public String type() {
-        return rule.type();
+    private final RingRule rule;
+    private final PointField points;
+
+    GivenRingFormat(RingRule rule, PointField points) {
+        super(rule.type(), RingRule.class, List.of("type", "maxPoints"));
+        this.rule = rule;
+        this.points = points;
     }
 
     @Override
-    public Class<RingRule> rules() {
-        return RingRule.class;
-    }
-
-    @Override
-    public List<String> options() {
-        return List.of("type", "maxPoints");
-    }
-
-    @Override
-    public Optional<PointField> pointField() {
+    Optional<PointField> pointField() {
         return Optional.of(points);
     }
 
     @Override
-    public RingRule read(OptionReader options) {
+    RingRule read(OptionReader options) {
         return rule.withMaxPoints(RingFormat.readMaxPoints(options));
     }
 
     @Override
-    public void write(RingRule ring, OptionWriter options) {
+    void write(RingRule ring, OptionWriter options) {
         RingFormat.writeMaxPoints(ring, options);
     }
 }

@@ -10,30 +10,45 @@ import java.util.Optional;
  *
  * @param <R> the class of the rules that it reads
  */
-interface PlacementFormat<R extends PlacementRule> {
+abstract class PlacementFormat<R extends PlacementRule> {
+    private final String type;
+    private final Class<R> rules;
+    private final List<String> options;
+
+    PlacementFormat(String type, Class<R> rules, List<String> options) {
+        this.type = type;
+        this.rules = rules;
+        this.options = options;
+    }
 
     /** The field that holds the word for the type. */
-    default String keyField() {
+    String keyField() {
         return "type";
     }
 
     /** The word for the type; also {@link PlacementRule#type()} of the rules that are written so. */
-    String type();
+    String type() {
+        return type;
+    }
 
     /** The class of the rules. */
-    Class<R> rules();
+    Class<R> rules() {
+        return rules;
+    }
 
     /** The names of the options in the order of writing, that of the type first. */
-    List<String> options();
+    List<String> options() {
+        return options;
+    }
 
     /** The rule of these options, whose names are all known; those that are left out have their defaults. */
-    R read(OptionReader options);
+    abstract R read(OptionReader options);
 
     /** Writes what {@link #read} reads, without the options that have their defaults. */
-    void write(R rule, OptionWriter options);
+    abstract void write(R rule, OptionWriter options);
 
     /** The field in which nodes name their own points; empty where no rule of this type takes any. */
-    default Optional<PointField> pointField() {
+    Optional<PointField> pointField() {
         return Optional.empty();
     }
 }

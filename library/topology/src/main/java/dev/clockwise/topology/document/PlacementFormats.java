@@ -5,6 +5,9 @@ import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.dialect.Dialects;
+import dev.clockwise.placement.JumpRule;
+import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
@@ -21,11 +24,11 @@ final class PlacementFormats {
             new GivenRingFormat(RingRule.TOKENS, TokenField.TOKENS),
             new GivenRingFormat(RingRule.RANGE, PointListField.POINTS),
             new SlotTableFormat(),
-            new JumpFormat(),
-            new RendezvousFormat(),
+            new KeyHashFormat<>("jump", JumpRule.class, JumpRule::new, JumpRule::keyHash),
+            new KeyHashFormat<>("rendezvous", RendezvousRule.class, RendezvousRule::new, RendezvousRule::keyHash),
             new SlotsFormat(),
             new MaglevFormat(),
-            new ModuloFormat(),
+            new KeyHashFormat<>("modulo", ModuloRule.class, ModuloRule::new, ModuloRule::keyHash),
             new BucketJumpFormat());
 
     /** The fields of nodes in which one type or another takes points. */
@@ -65,7 +68,7 @@ final class PlacementFormats {
             throw type.isNot("type of placement", "a type of this program's own", ": write dialect: " + scalar.text());
         }
         PlacementFormat<?> format = ALL.get(TYPES.indexOf(type.word("type of placement", TYPES)));
-        return format instanceof JumpFormat && placement.find("buckets") != null ? new BucketJumpFormat() : format;
+        return format.rules() == JumpRule.class && placement.find("buckets") != null ? new BucketJumpFormat() : format;
     }
 
     /** The format of a dialect: there are too many to list in a message. */

@@ -4,30 +4,19 @@ import dev.clockwise.placement.RingRule;
 import java.util.List;
 
 /** The native ring. */
-final class RingFormat implements PlacementFormat<RingRule> {
+final class RingFormat extends PlacementFormat<RingRule> {
 
-    @Override
-    public String type() {
-        return "ring";
+    RingFormat() {
+        super("ring", RingRule.class, List.of("type", "points", "maxPoints"));
     }
 
     @Override
-    public Class<RingRule> rules() {
-        return RingRule.class;
-    }
-
-    @Override
-    public List<String> options() {
-        return List.of("type", "points", "maxPoints");
-    }
-
-    @Override
-    public RingRule read(OptionReader options) {
+    RingRule read(OptionReader options) {
         return RingRule.NATIVE.withPoints(readPoints(options)).withMaxPoints(readMaxPoints(options));
     }
 
     @Override
-    public void write(RingRule ring, OptionWriter options) {
+    void write(RingRule ring, OptionWriter options) {
         options.integer("points", ring.points());
         writeMaxPoints(ring, options);
     }

@@ -9,30 +9,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** A table of slots, which nodes name; that of Redis Cluster where no option says otherwise. */
-final class SlotTableFormat implements PlacementFormat<SlotTableRule> {
+final class SlotTableFormat extends PlacementFormat<SlotTableRule> {
 
-    @Override
-    public String type() {
-        return "slot-table";
+    SlotTableFormat() {
+        super("slot-table", SlotTableRule.class, List.of("type", "slots", "hash", "cut", "tag", "tagPrefixes"));
     }
 
     @Override
-    public Class<SlotTableRule> rules() {
-        return SlotTableRule.class;
-    }
-
-    @Override
-    public List<String> options() {
-        return List.of("type", "slots", "hash", "cut", "tag", "tagPrefixes");
-    }
-
-    @Override
-    public Optional<PointField> pointField() {
+    Optional<PointField> pointField() {
         return Optional.of(RangeField.SLOTS);
     }
 
     @Override
-    public SlotTableRule read(OptionReader options) {
+    SlotTableRule read(OptionReader options) {
         PositionHash cluster = PositionHash.REDIS_CLUSTER;
         int slots = options.integer("slots", 1, SlotTableRule.MAX_SLOTS, SlotTableRule.REDIS_CLUSTER.slots());
         HashFunction function = options.function("hash", cluster.function());
@@ -44,7 +33,7 @@ final class SlotTableFormat implements PlacementFormat<SlotTableRule> {
     }
 
     @Override
-    public void write(SlotTableRule table, OptionWriter options) {
+    void write(SlotTableRule table, OptionWriter options) {
         options.integer("slots", table.slots());
         options.hash("hash", "cut", table.keyHash());
         options.tags(table.keyHash());

@@ -1,0 +1,28 @@
+package dev.clockwise.topology.document;
+
+import dev.clockwise.PlacementRule;
+import dev.clockwise.hash.PositionHash;
+import java.util.function.Function;
+
+/** The format of a rule that has no options besides its key hash: jump, rendezvous or modulo. */
+final class KeyHashFormat<R extends PlacementRule> extends PlacementFormat<R> {
+    private final Function<PositionHash, R> factory;
+    private final Function<R, PositionHash> keyHash;
+
+    KeyHashFormat(String type, Class<R> rules, Function<PositionHash, R> factory, Function<R, PositionHash> keyHash) {
+        super(type, rules, OptionReader.withPositionHash("type"));
+        this.factory = factory;
+        this.keyHash = keyHash;
+    }
+
+    @Override
+    R read(OptionReader options) {
+        PositionHash hash = options.positionHash();
+        return options.check("space", () -> factory.apply(hash));
+    }
+
+    @Override
+    void write(R rule, OptionWriter options) {
+        options.positionHash(keyHash.apply(rule));
+    }
+}
