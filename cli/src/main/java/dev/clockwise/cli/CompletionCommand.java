@@ -10,7 +10,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = "Prints a script that completes verbs, options and files in bash and zsh.",
-        footerHeading = "%nExamples:%n",
         footer = {"  source <(clockwise completion)"})
 final class CompletionCommand implements Runnable {
 

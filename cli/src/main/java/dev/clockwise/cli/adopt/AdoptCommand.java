@@ -37,7 +37,6 @@ import picocli.CommandLine.Parameters;
                     + " owners are compared before anything is written: exactly for rings and tables, and by 100,000"
                     + " keys for jump. The input is not changed."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise adopt examples/sessions.yaml --out adopted.yaml",
             "  clockwise plan -t adopted.yaml --add session-4 --save next.yaml",

@@ -9,6 +9,7 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.audit.Audit;
@@ -19,11 +20,11 @@ import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.text.Wording;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,7 +36,6 @@ import picocli.CommandLine.Option;
             "Counts the keys that lie on a Redis node that does not own them, and compares replicas.",
             "A change of the topology leaves such stray keys behind, and a later change can bring their old values back. Nothing is changed without --remove or --repair."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise audit -t topology.yaml",
             "  clockwise audit -t topology.yaml --remove",
@@ -43,8 +43,7 @@ import picocli.CommandLine.Option;
             "",
             "Exit code 1 where stray keys or differing copies are left, a node is not in sync, or the budget ended the walk; 2 where a node could not be read, or the removal or repair was stopped. See docs/audit.md."
         })
-public final class AuditCommand implements Callable<Integer> {
-    private final Terminal terminal;
+public final class AuditCommand extends ReportCommand {
 
     @Option(
             names = {"-t", "--topology"},
@@ -76,11 +75,8 @@ public final class AuditCommand implements Callable<Integer> {
     @Mixin
     private NodeTrustOption trust = new NodeTrustOption();
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     public AuditCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     @Override
@@ -106,9 +102,7 @@ public final class AuditCommand implements Callable<Integer> {
         try (Audit audit =
                 Phase.of(terminal, "walking the nodes", () -> Audit.walk(revision, placement, most, trust::addTo))) {
             AuditReport report = new AuditReport(name.toString(), revision, most, audit.counts(), audit.divergence());
-            if (!json) {
-                terminal.printEvenUnread(() -> AuditText.print(report, terminal));
-            }
+            show(() -> AuditText.print(report, terminal));
             report.problems().forEach(terminal::warn);
             Repair.Outcome repaired =
                     repair && report.copies().differing() > 0 ? repair(audit, report) : new Repair.Outcome(0, null);
@@ -194,7 +188,8 @@ public final class AuditCommand implements Callable<Integer> {
                             : "Add --repair to make the replicas equal to their primaries."));
         }
         if (json) {
-            terminal.printEvenUnread(() -> AuditJson.print(report, outcome, repaired, terminal));
+            terminal.printEvenUnread(
+                    () -> Json.write(terminal.out(), out -> AuditJson.write(report, outcome, repaired, out)));
         } else if (report.stray() > 0 && !remove) {
             terminal.printEvenUnread(() -> terminal.line(
                     report.isReplicated() ? "Add --remove to delete the stray keys." : "Add --remove to delete them."));

@@ -1,7 +1,6 @@
 package dev.clockwise.cli.audit;
 
 import dev.clockwise.cli.options.SyncState;
-import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.mover.audit.Removal;
@@ -12,27 +11,20 @@ import dev.clockwise.topology.json.Json;
 final class AuditJson {
     private AuditJson() {}
 
-    static void print(AuditReport report, Removal.Outcome outcome, Repair.Outcome repair, Terminal terminal) {
-        try (Json json = new Json(terminal.out())) {
-            json.object(() -> {
-                json.text("name", report.name())
-                        .number("epoch", report.epoch())
-                        .number("budget", report.budget())
-                        .flag("complete", report.isComplete())
-                        .number("seen", report.seen())
-                        .number("stray", report.stray())
-                        .number("onlyCopies", report.onlyCopies())
-                        .number("removed", outcome.removed())
-                        .text("stopped", repair.stopped() == null ? outcome.stopped() : repair.stopped())
-                        .array("servers", report.servers(), server -> server(server, json));
-                if (report.isReplicated()) {
-                    json.object("copies", () -> copies(report.copies(), repair, json));
-                } else {
-                    json.nothing("copies");
-                }
-                SyncState.write(report.revision(), json);
-            });
-        }
+    static void write(AuditReport report, Removal.Outcome outcome, Repair.Outcome repair, Json json) {
+        json.text("name", report.name())
+                .number("epoch", report.epoch())
+                .number("budget", report.budget())
+                .flag("complete", report.isComplete())
+                .number("seen", report.seen())
+                .number("stray", report.stray())
+                .number("onlyCopies", report.onlyCopies())
+                .number("removed", outcome.removed())
+                .text("stopped", repair.stopped() == null ? outcome.stopped() : repair.stopped())
+                .objects("servers", report.servers(), server -> server(server, json));
+        json.objectOrNull(
+                "copies", report.isReplicated() ? report.copies() : null, copies -> copies(copies, repair, json));
+        SyncState.write(report.revision(), json);
     }
 
     private static void copies(Divergence copies, Repair.Outcome repair, Json json) {
@@ -45,12 +37,12 @@ final class AuditJson {
     }
 
     private static void server(Audit.Count server, Json json) {
-        json.object(() -> json.array("ids", server.ids(), json::text)
+        json.array("ids", server.ids(), json::text)
                 .flag("complete", server.complete())
                 .number("seen", server.seen())
                 .number("stray", server.stray())
                 .number("onlyCopies", server.onlyCopies())
                 .array("examples", server.examples(), json::text)
-                .text("problem", server.problem()));
+                .text("problem", server.problem());
     }
 }

@@ -9,9 +9,9 @@ import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +21,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "balance",
         description = "Prints each node's exact share of the keys against what its weight asks for.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise balance --nodes cache-1,cache-2,cache-3=2",
             "  clockwise balance -t examples/weighted.yaml --keys keys.txt",
@@ -29,9 +28,7 @@ import picocli.CommandLine.Option;
             "",
             "Exit code 1 where no key has an owner, because no node has a weight above 0."
         })
-public final class BalanceCommand implements Callable<Integer> {
-
-    private final Terminal terminal;
+public final class BalanceCommand extends ReportCommand {
 
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
@@ -45,11 +42,8 @@ public final class BalanceCommand implements Callable<Integer> {
     @Mixin
     private RawOption raw = new RawOption();
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     public BalanceCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     @Override
@@ -62,12 +56,8 @@ public final class BalanceCommand implements Callable<Integer> {
             counter = tally.balance();
         }
         Balance balance = Phase.of(terminal, "adding up shares", () -> Balance.of(placement));
-        BalanceReport report = BalanceReport.of(placement.topology(), balance, counter);
-        if (json) {
-            BalanceJson.print(report, terminal);
-        } else {
-            BalanceText.print(report, terminal);
-        }
+        BalanceReport report = new BalanceReport(placement.topology(), balance, counter);
+        print(() -> BalanceText.print(report, terminal), report::write);
         if (placement.ownership().nodes().isEmpty()) {
             terminal.out().flush();
             terminal.warn(TopologyOptions.NO_OWNER);

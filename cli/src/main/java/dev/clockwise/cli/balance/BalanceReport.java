@@ -2,40 +2,33 @@ package dev.clockwise.cli.balance;
 
 import dev.clockwise.Balance;
 import dev.clockwise.KeyBalance;
+import dev.clockwise.Node;
+import dev.clockwise.Share;
 import dev.clockwise.Topology;
-import java.util.List;
+import dev.clockwise.topology.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Every figure that {@code balance} shows.
  *
  * @param shares the balance over all possible keys
- * @param counted the balance over the user's keys; null without {@code --keys}
- * @param keys how many keys were counted
+ * @param counted the counts of the user's keys; null without {@code --keys}
  */
 record BalanceReport(
-        String rule,
-        long epoch,
-        List<Row> rows,
-        Balance shares,
-        @Nullable Balance counted,
-        long keys) {
+        Topology topology, Balance shares, @Nullable KeyBalance counted) {
 
-    /** A node's share, and how many of the user's keys it owns. */
-    record Row(Balance.NodeShare owned, @Nullable Long keys) {}
+    void write(Json json) {
+        json.objects("nodes", shares.nodes(), owned -> writeNode(owned.node(), owned.share(), json))
+                .balance(shares);
+        if (counted != null) {
+            json.object("counted", () -> json.number("keys", counted.keys()).balance(counted.balance()));
+        }
+    }
 
-    static BalanceReport of(Topology topology, Balance shares, @Nullable KeyBalance counter) {
-        List<Row> rows = shares.nodes().stream()
-                .map(each -> new Row(
-                        each,
-                        counter == null ? null : counter.keysOf(each.node().id())))
-                .toList();
-        return new BalanceReport(
-                topology.rule().type(),
-                topology.epoch(),
-                rows,
-                shares,
-                counter == null ? null : counter.balance(),
-                counter == null ? 0 : counter.keys());
+    private void writeNode(Node node, Share share, Json json) {
+        json.text("id", node.id())
+                .weight("weight", node.weight())
+                .share(share)
+                .count("keys", counted == null ? null : counted.keysOf(node.id()));
     }
 }

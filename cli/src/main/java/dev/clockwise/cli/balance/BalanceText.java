@@ -15,12 +15,14 @@ final class BalanceText {
     private BalanceText() {}
 
     static void print(BalanceReport report, Terminal terminal) {
-        String nodes = Wording.plural(report.rows().size(), "node");
-        terminal.line(Styled.bold(report.rule() + " over " + nodes + ", epoch " + report.epoch()));
+        String nodes = Wording.plural(report.shares().nodes().size(), "node");
+        terminal.line(Styled.bold(report.topology().rule().type() + " over " + nodes + ", epoch "
+                + report.topology().epoch()));
         table(report).print(terminal);
         terminal.line(summary(report.shares()));
         if (report.counted() != null) {
-            terminal.line(summary(report.counted()) + " over " + Wording.plural(report.keys(), "key"));
+            terminal.line(summary(report.counted().balance()) + " over "
+                    + Wording.plural(report.counted().keys(), "key"));
         }
     }
 
@@ -28,19 +30,18 @@ final class BalanceText {
         Table table = report.counted() == null
                 ? new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", "")
                 : new Table("NODE", ">WEIGHT", ">SHARE", ">ASKED", ">RATIO", ">KEYS", "");
-        double largest = report.rows().stream()
-                .mapToDouble(row -> row.owned().share().toDouble())
+        double largest = report.shares().nodes().stream()
+                .mapToDouble(owned -> owned.share().toDouble())
                 .reduce(1e-9, Math::max);
-        for (BalanceReport.Row row : report.rows()) {
-            Balance.NodeShare owned = row.owned();
+        for (Balance.NodeShare owned : report.shares().nodes()) {
             List<String> cells = new ArrayList<>(List.of(
                     owned.node().id(),
                     owned.node().weight().toPlainString(),
                     owned.share().toPercent(2),
                     owned.ideal().toPercent(2),
                     owned.node().isActive() ? Wording.ratio(owned.ratio()) : "drained"));
-            if (row.keys() != null) {
-                cells.add(Wording.count(row.keys()));
+            if (report.counted() != null) {
+                cells.add(Wording.count(report.counted().keysOf(owned.node().id())));
             }
             cells.add(Bars.of(owned.share().toDouble() / largest, 30));
             table.row(cells.toArray(String[]::new));

@@ -16,6 +16,7 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,16 +39,13 @@ import picocli.CommandLine.Option;
             "With --keys it separates skew of the ring from skew of the keys, with --load or --admin it proposes weights. Nothing is"
                     + " changed."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise check -t examples/three-zones.yaml --accept no-load-check,no-hot-key-strategy",
             "  clockwise check -t examples/three-zones.yaml --accept no-load-check --keys keys.txt",
             "",
             "Exit code 1 where something was found that is not accepted."
         })
-public final class CheckCommand implements Callable<Integer> {
-
-    private final Terminal terminal;
+public final class CheckCommand extends ReportCommand {
 
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
@@ -97,11 +94,8 @@ public final class CheckCommand implements Callable<Integer> {
     @Mixin
     private RawOption raw = new RawOption();
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     public CheckCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     @Override
@@ -127,11 +121,7 @@ public final class CheckCommand implements Callable<Integer> {
                 () -> name != null && name.isCluster()
                         ? CheckReport.ofCluster(name, input.withLoad(loadOf), accept)
                         : CheckReport.of(named, input.withLoad(loadOf), accept));
-        if (json) {
-            CheckJson.print(report, terminal);
-        } else {
-            new CheckText(report, terminal).print();
-        }
+        print(new CheckText(report, terminal)::print, out -> new CheckJson(report, out).write());
         return report.count() == 0 ? Exit.FINE : Exit.FOUND;
     }
 

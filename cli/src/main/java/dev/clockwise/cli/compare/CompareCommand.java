@@ -13,11 +13,11 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,15 +30,12 @@ import picocli.CommandLine.Option;
             "Prints every placement that can serve a topology side by side, with advice and its reason.",
             "How even each is, what a join and a leave move, what it costs and what it cannot do. Nothing is changed."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise compare -t examples/four-caches.yaml",
             "  clockwise compare --nodes cache-1,cache-2,cache-3=2 --add cache-4=2 --within 1.02",
             "  clockwise compare -t examples/three-zones.yaml --keys keys.txt --json"
         })
-public final class CompareCommand implements Callable<Integer> {
-
-    private final Terminal terminal;
+public final class CompareCommand extends ReportCommand {
 
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
@@ -70,11 +67,8 @@ public final class CompareCommand implements Callable<Integer> {
     @Mixin
     private RawOption raw = new RawOption();
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     public CompareCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     @Override
@@ -91,11 +85,7 @@ public final class CompareCommand implements Callable<Integer> {
         long epoch = named.topology().epoch();
         comparison.measure(keys != null);
         CompareReport report = Phase.of(terminal, "choosing", () -> comparison.report(named.name(), epoch, limits));
-        if (json) {
-            CompareJson.print(report, terminal);
-        } else {
-            new CompareText(report, terminal).print();
-        }
+        print(new CompareText(report, terminal)::print, out -> new CompareJson(report, out).write());
         return Exit.FINE;
     }
 

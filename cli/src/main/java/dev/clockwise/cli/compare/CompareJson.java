@@ -1,13 +1,8 @@
 package dev.clockwise.cli.compare;
 
-import dev.clockwise.Balance;
 import dev.clockwise.Node;
-import dev.clockwise.Share;
 import dev.clockwise.cli.compare.Leaves.Leave;
-import dev.clockwise.cli.compare.Row.Counted;
-import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
-import org.jspecify.annotations.Nullable;
 
 /** A comparison as one JSON document. */
 final class CompareJson {
@@ -15,18 +10,12 @@ final class CompareJson {
     private final CompareReport report;
     private final Json json;
 
-    private CompareJson(CompareReport report, Json json) {
+    CompareJson(CompareReport report, Json json) {
         this.report = report;
         this.json = json;
     }
 
-    static void print(CompareReport report, Terminal terminal) {
-        try (Json json = new Json(terminal.out())) {
-            json.object(new CompareJson(report, json)::body);
-        }
-    }
-
-    private void body() {
+    void write() {
         Scenario scenario = report.scenario();
         json.object(
                 "topology",
@@ -43,14 +32,13 @@ final class CompareJson {
                         .weight("weight", joiner.weight())
                         .text("zone", joiner.zone()));
         json.text("leaver", scenario.leaver().orElse(null)).count("keys", report.keys());
-        json.array("placements", report.rows(), row -> json.object(() -> row(row)));
-        json.array(
+        json.objects("placements", report.rows(), row -> row(row));
+        json.objects(
                 "unserved",
                 report.unserved(),
-                each -> json.object(
-                        () -> json.text("placement", each.candidate().name())
-                                .text("type", each.candidate().rule().type())
-                                .text("reason", each.reason())));
+                each -> json.text("placement", each.candidate().name())
+                        .text("type", each.candidate().rule().type())
+                        .text("reason", each.reason()));
         advice(report.advice());
     }
 
@@ -59,11 +47,12 @@ final class CompareJson {
                 .text("type", row.type())
                 .flag("own", row.own())
                 .flag("planned", row.candidate().isPlanned());
-        json.object("balance", () -> balance(row.balance()));
-        counted(row.counted());
-        join(row.join());
-        leaves("leave", row.leaves(), true);
-        leaves("loss", row.losses(), false);
+        json.object("balance", () -> json.balance(row.balance()));
+        json.objectOrNull(
+                "counted", row.counted(), keys -> json.balance(keys.balance()).count("joined", keys.joined()));
+        json.objectOrNull("join", row.join(), join -> moves(join).number("donors", join.partners()));
+        json.objectOrNull("leave", row.leaves(), this::leaves);
+        json.objectOrNull("loss", row.losses(), this::losses);
         json.number("bytes", row.bytes());
         // Nothing is timed. The two fields stay for scripts that read them.
         json.nothing("buildNanoseconds");
@@ -72,65 +61,31 @@ final class CompareJson {
         json.array("missing", row.missing(), json::text);
     }
 
-    private void balance(Balance balance) {
-        json.number("maxOverMean", balance.maxOverMean().toDouble())
-                .number("minOverMean", balance.minOverMean().toDouble())
-                .text("method", balance.method().toString());
-    }
-
-    private void counted(@Nullable Counted counted) {
-        if (counted == null) {
-            json.nothing("counted");
-            return;
-        }
-        json.object("counted", () -> {
-            balance(counted.balance());
-            json.count("joined", counted.joined());
-        });
-    }
-
-    private void join(@Nullable NodeMovement moves) {
-        if (moves == null) {
-            json.nothing("join");
-            return;
-        }
-        json.object("join", () -> {
-            moves(moves);
-            json.number("donors", moves.partners());
-        });
-    }
-
-    private void moves(NodeMovement moves) {
+    private Json moves(NodeMovement moves) {
         json.share(moves.moved());
-        part("ideal", moves.ideal());
-        part("needless", moves.needless());
-        json.count("arcs", moves.arcs()).text("method", moves.method().toString());
+        json.share("ideal", moves.ideal());
+        json.share("needless", moves.needless());
+        return json.count("arcs", moves.arcs()).text("method", moves.method().toString());
     }
 
-    private void part(String name, Share share) {
-        json.object(name, () -> json.share(share));
+    private void leaves(Leaves leaves) {
+        tried(leaves)
+                .share("mean", leaves.meanMoved())
+                .share("meanIdeal", leaves.meanIdeal())
+                .share("meanNeedless", leaves.meanNeedless())
+                .object("largest", () -> leave(leaves.largest()));
     }
 
-    /** What leaves move, or how even they leave the rest. */
-    private void leaves(String name, @Nullable Leaves leaves, boolean moves) {
-        if (leaves == null) {
-            json.nothing(name);
-            return;
-        }
-        json.object(name, () -> {
-            json.number("tried", leaves.each().size()).number("nodes", leaves.nodes());
-            if (moves) {
-                part("mean", leaves.meanMoved());
-                part("meanIdeal", leaves.meanIdeal());
-                part("meanNeedless", leaves.meanNeedless());
-                json.object("largest", () -> leave(leaves.largest()));
-            } else {
-                Leave worst = leaves.leastEven();
-                json.text("id", worst.node().id())
-                        .number("maxOverMean", worst.maxOverMean().toDouble())
-                        .text("method", leaves.method().toString());
-            }
-        });
+    private void losses(Leaves losses) {
+        Leave worst = losses.leastEven();
+        tried(losses)
+                .text("id", worst.node().id())
+                .number("maxOverMean", worst.maxOverMean().toDouble())
+                .text("method", losses.method().toString());
+    }
+
+    private Json tried(Leaves leaves) {
+        return json.number("tried", leaves.each().size()).number("nodes", leaves.nodes());
     }
 
     private void leave(Leave leave) {
@@ -145,11 +100,7 @@ final class CompareJson {
                     .flag("keep", advice.isKept())
                     .number("within", report.within())
                     .text("reason", advice.reason());
-            if (advice.price() == null) {
-                json.nothing("moves");
-            } else {
-                part("moves", advice.price());
-            }
+            json.objectOrNull("moves", advice.price(), json::share);
         });
     }
 }

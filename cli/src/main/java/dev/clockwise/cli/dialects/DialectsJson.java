@@ -1,6 +1,5 @@
 package dev.clockwise.cli.dialects;
 
-import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
@@ -8,41 +7,26 @@ import dev.clockwise.dialect.Dialects;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** Dialects as one JSON document. */
 final class DialectsJson {
 
     private final Json json;
 
-    private DialectsJson(Json json) {
+    DialectsJson(Json json) {
         this.json = json;
     }
 
-    /** That one; all of them, and the rules that are none, where it is null. */
-    static void print(@Nullable Dialect one, Terminal terminal) {
-        try (Json json = new Json(terminal.out())) {
-            DialectsJson printer = new DialectsJson(json);
-            json.object(() -> {
-                if (one == null) {
-                    printer.all();
-                } else {
-                    printer.dialect(one);
-                }
-            });
-        }
-    }
-
-    private void all() {
-        json.array("dialects", Dialects.all(), dialect -> json.object(() -> dialect(dialect)));
-        json.array(
+    /** Writes all dialects, and the rules that are not offered. */
+    void all() {
+        json.objects("dialects", Dialects.all(), this::dialect);
+        json.objects(
                 "refused",
                 Dialects.refused(),
-                refused ->
-                        json.object(() -> json.text("system", refused.system()).text("reason", refused.reason())));
+                refused -> json.text("system", refused.system()).text("reason", refused.reason()));
     }
 
-    private void dialect(Dialect dialect) {
+    void dialect(Dialect dialect) {
         json.text("name", dialect.name())
                 .text("system", dialect.system())
                 .text("places", dialect.words())

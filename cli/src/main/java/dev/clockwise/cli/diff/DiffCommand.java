@@ -11,6 +11,7 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.Diagnosis;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +39,6 @@ import picocli.CommandLine.Parameters;
                     + " of a parameter, or of the rule that makes the two alike, found by trying. Nothing is changed."
                     + " Nodes are the same if their ids, servers or addresses are, however they are spelled."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise diff examples/sessions.yaml examples/sessions-client.yaml",
             "  clockwise diff before.yaml after.yaml --keys keys.txt",
@@ -47,15 +46,13 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit code 1 where they differ."
         })
-public final class DiffCommand implements Callable<Integer> {
+public final class DiffCommand extends ReportCommand {
 
     /** How many keys each change is tried with. */
     private static final int TRIED_KEYS = 2_000;
 
     /** How many bytes these keys may have together. */
     private static final int TRIED_BYTES = 16 << 20;
-
-    private final Terminal terminal;
 
     @Parameters(paramLabel = "LEFT RIGHT", arity = "0..*", description = "Two topology documents; one with --owners.")
     private List<TopologyName> documents = List.of();
@@ -78,11 +75,8 @@ public final class DiffCommand implements Callable<Integer> {
     @Mixin
     private RawOption raw = new RawOption();
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     public DiffCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     @Override
@@ -99,11 +93,7 @@ public final class DiffCommand implements Callable<Integer> {
         }
         NamedTopology left = NamedTopology.read(documents.get(0));
         DiffReport diff = owners == null ? ofDocuments(left) : ofOwners(left, KeySource.of(owners, raw));
-        if (json) {
-            DiffJson.print(diff, terminal);
-        } else {
-            new DiffText(diff, terminal).print();
-        }
+        print(new DiffText(diff, terminal)::print, out -> new DiffJson(diff, out).write());
         return diff.isAlike() ? Exit.FINE : Exit.FOUND;
     }
 

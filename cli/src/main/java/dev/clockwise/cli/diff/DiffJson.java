@@ -1,7 +1,6 @@
 package dev.clockwise.cli.diff;
 
 import dev.clockwise.Method;
-import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.Cause;
 import dev.clockwise.difference.Change;
 import dev.clockwise.difference.Diagnosis;
@@ -15,31 +14,25 @@ final class DiffJson {
     private final DiffReport diff;
     private final Json json;
 
-    private DiffJson(DiffReport diff, Json json) {
+    DiffJson(DiffReport diff, Json json) {
         this.diff = diff;
         this.json = json;
     }
 
-    static void print(DiffReport diff, Terminal terminal) {
-        try (Json json = new Json(terminal.out())) {
-            json.object(new DiffJson(diff, json)::body);
-        }
-    }
-
-    private void body() {
+    void write() {
         json.flag("alike", diff.isAlike());
         side("left", diff.left());
         side("right", diff.right());
         json.array("onlyLeft", diff.nodes().onlyLeft(), node -> json.text(node.id()));
         json.array("onlyRight", diff.nodes().onlyRight(), node -> json.text(node.id()));
-        json.array(
+        json.objects(
                 "matchedByAddress",
                 diff.nodes().byAddress(),
-                pair -> json.object(() -> json.text("left", pair.matched().id())
-                        .text("right", pair.other().id())));
-        exact();
+                pair -> json.text("left", pair.matched().id())
+                        .text("right", pair.other().id()));
+        json.objectOrNull("exact", diff.exact(), this::exact);
         keys();
-        diagnosis();
+        json.objectOrNull("diagnosis", diff.diagnosis(), this::diagnosis);
     }
 
     private void side(String name, DiffReport.Side side) {
@@ -49,24 +42,17 @@ final class DiffJson {
         });
     }
 
-    private void exact() {
-        Difference exact = diff.exact();
-        if (exact == null) {
-            json.nothing("exact");
-            return;
-        }
-        json.object("exact", () -> {
-            json.share(exact.share());
-            json.text("method", Method.EXACT.toString());
-            exact.first()
-                    .ifPresent(first -> json.object(
-                            "first",
-                            () -> json.text(
-                                            "position",
-                                            first.position().toBigInteger().toString())
-                                    .node("left", first.left())
-                                    .node("right", first.right())));
-        });
+    private void exact(Difference exact) {
+        json.share(exact.share());
+        json.text("method", Method.EXACT.toString());
+        exact.first()
+                .ifPresent(first -> json.object(
+                        "first",
+                        () -> json.text(
+                                        "position",
+                                        first.position().toBigInteger().toString())
+                                .node("left", first.left())
+                                .node("right", first.right())));
     }
 
     private void keys() {
@@ -88,36 +74,27 @@ final class DiffJson {
                         .node("right", first.right()));
     }
 
-    private void diagnosis() {
-        Diagnosis diagnosis = diff.diagnosis();
-        if (diagnosis == null) {
-            json.nothing("diagnosis");
-            return;
-        }
-        json.object("diagnosis", () -> {
-            json.flag("whole", diagnosis.isWhole());
-            json.array("causes", diagnosis.causes(), this::cause);
-            diagnosis
-                    .setting()
-                    .ifPresent(setting -> json.object(
-                            "setting",
-                            () -> json.text("side", setting.side().toString())
-                                    .text("parameter", setting.name())
-                                    .text("value", setting.wanted())));
-            json.array("parts", diagnosis.parts(), this::cause);
-            json.flag("differentKinds", diagnosis.isOfDifferentKinds());
-        });
+    private void diagnosis(Diagnosis diagnosis) {
+        json.flag("whole", diagnosis.isWhole());
+        json.objects("causes", diagnosis.causes(), this::cause);
+        diagnosis
+                .setting()
+                .ifPresent(setting -> json.object(
+                        "setting",
+                        () -> json.text("side", setting.side().toString())
+                                .text("parameter", setting.name())
+                                .text("value", setting.wanted())));
+        json.objects("parts", diagnosis.parts(), this::cause);
+        json.flag("differentKinds", diagnosis.isOfDifferentKinds());
     }
 
     private void cause(Cause cause) {
         Change change = cause.change();
-        json.object(() -> {
-            json.text("aspect", change.aspect().toString())
-                    .text("name", change.name())
-                    .text("left", change.left())
-                    .text("right", change.right());
-            json.object("rest", () -> json.share(cause.rest()));
-            json.flag("exact", cause.exact());
-        });
+        json.text("aspect", change.aspect().toString())
+                .text("name", change.name())
+                .text("left", change.left())
+                .text("right", change.right());
+        json.share("rest", cause.rest());
+        json.flag("exact", cause.exact());
     }
 }

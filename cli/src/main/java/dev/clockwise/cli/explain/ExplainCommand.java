@@ -8,10 +8,9 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.ExplanationJson;
-import dev.clockwise.topology.json.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Parameters;
         name = "explain",
         description =
                 "Explains each step from a key to its replicas: hash, position, point, walk, replicas, node state, epoch.",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise explain --nodes cache-1,cache-2,cache-3 user:42",
             "  clockwise explain -t examples/three-zones.yaml -n 3 user:42",
@@ -30,9 +28,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit code 1 where the key has no owner, because no node has a weight above 0."
         })
-public final class ExplainCommand implements Callable<Integer> {
-
-    private final Terminal terminal;
+public final class ExplainCommand extends ReportCommand {
 
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
@@ -43,14 +39,11 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(names = "--at", description = "The argument is a position (decimal or 0x hexadecimal) instead of a key.")
     private boolean position;
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
 
     public ExplainCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     @Override
@@ -61,20 +54,10 @@ public final class ExplainCommand implements Callable<Integer> {
         Explanation explanation = explain(placement, listed);
         Holders holders = Holders.of(
                 named.revision(), stored -> explain(placement, stored).owners());
-        if (json) {
-            try (Json document = new Json(terminal.out())) {
-                document.object(() -> {
-                    ExplanationJson.write(document, explanation);
-                    if (holders == null) {
-                        document.nothing("replication");
-                    } else {
-                        document.object("replication", () -> holders.write(document));
-                    }
-                });
-            }
-        } else {
-            new ExplainText(terminal).print(named.name(), explanation, holders);
-        }
+        print(() -> new ExplainText(terminal).print(named.name(), explanation, holders), out -> {
+            ExplanationJson.write(out, explanation);
+            out.objectOrNull("replication", holders, present -> present.write(out));
+        });
         if (!named.revision().replicationFits()) {
             terminal.warn("warning: " + SyncState.MISFIT);
         }

@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
                     + " figures of several routers are added up. ASKED/S is what clients ask of a node's keys, and SENT/S"
                     + " what reaches the node."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise hot",
             "  clockwise hot --watch",
@@ -69,9 +68,7 @@ public final class HotCommand implements Callable<Integer> {
 
     private void print(HotReport report) {
         if (json) {
-            try (Json out = new Json(terminal.out())) {
-                HotJson.write(report, out);
-            }
+            Json.write(terminal.out(), out -> HotJson.write(report, out));
         } else {
             HotText.print(report, terminal);
         }

@@ -11,14 +11,14 @@ final class HotJson {
     private HotJson() {}
 
     static void write(HotReport report, Json json) {
-        json.object(() -> json.count("routers", (long) report.routers())
-                .array(
+        json.number("routers", report.routers())
+                .objects(
                         "nodes",
                         report.nodes(),
-                        node -> json.object(() -> json.text("id", node.id())
+                        node -> json.text("id", node.id())
                                 .number("commandsPerSecond", node.commands())
-                                .number("sentPerSecond", node.sent())))
-                .array("keys", report.keys(), key -> json.object(() -> write(key, json))));
+                                .number("sentPerSecond", node.sent()))
+                .objects("keys", report.keys(), key -> write(key, json));
     }
 
     private static void write(BusyKey key, Json json) {

@@ -39,7 +39,6 @@ import picocli.CommandLine.Parameters;
                     + " rule by which that system gives them keys.",
             "What the document does not say is reported on standard error, line by line: what was left out, and why."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise import examples/twemproxy.yml --pool sessions --out sessions.yaml",
             "  redis-cli cluster nodes | clockwise import - --out cluster.yaml",

@@ -81,13 +81,13 @@ public record LoadForecast(Topology before, Topology after, Map<String, Double> 
                 "load",
                 () -> json.number("maxOverMean", maxOverMeanNow())
                         .number("expectedMaxOverMean", maxOverMeanAfter())
-                        .array(
+                        .objects(
                                 "nodes",
                                 ids(),
-                                id -> json.object(() -> json.text("id", id)
+                                id -> json.text("id", id)
                                         .weight("weight", weight(before, id))
                                         .weight("newWeight", weight(after, id))
                                         .number("commandsPerSecond", now.getOrDefault(id, 0.0))
-                                        .number("expectedCommandsPerSecond", expected.getOrDefault(id, 0.0)))));
+                                        .number("expectedCommandsPerSecond", expected.getOrDefault(id, 0.0))));
     }
 }

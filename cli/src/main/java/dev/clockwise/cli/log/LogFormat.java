@@ -5,14 +5,13 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** How an event is written: always on one line, whatever is in it. Stateless. */
@@ -30,22 +29,19 @@ public enum LogFormat {
     JSON {
         @Override
         String line(ILoggingEvent event) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
             IThrowableProxy thrown = event.getThrowableProxy();
-            try (Json document = new Json(out)) {
-                document.object(() -> {
-                    document.text("time", time(event))
-                            .text("level", event.getLevel().toString())
-                            .text("message", event.getFormattedMessage())
-                            .text("event", event.getMessage())
-                            .text("logger", event.getLoggerName())
-                            .text("thread", event.getThreadName());
-                    if (thrown != null) {
-                        document.array("stack", stack(thrown, JSON_FRAMES), document::text);
-                    }
-                });
-            }
-            return out.toString(StandardCharsets.UTF_8).strip();
+            Consumer<Json> fields = document -> {
+                document.text("time", time(event))
+                        .text("level", event.getLevel().toString())
+                        .text("message", event.getFormattedMessage())
+                        .text("event", event.getMessage())
+                        .text("logger", event.getLoggerName())
+                        .text("thread", event.getThreadName());
+                if (thrown != null) {
+                    document.array("stack", stack(thrown, JSON_FRAMES), document::text);
+                }
+            };
+            return Json.render(fields).strip();
         }
     };
 

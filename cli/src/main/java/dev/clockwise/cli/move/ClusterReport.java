@@ -165,30 +165,26 @@ final class ClusterReport implements ClusterMover.Listener {
     /** Prints the JSON document, if one is wanted. */
     void end(String end, ClusterMover.@Nullable Result result) {
         if (json) {
-            terminal.printEvenUnread(() -> {
-                try (Json out = new Json(terminal.out())) {
-                    out.object(() -> {
-                        out.text("name", origin.toString()).text("end", end);
-                        out.object("plan", () -> {
-                            SlotRanges.write(transfers, out);
-                            out.array("joining", joining, out::text).array("leaving", leaving, out::text);
-                        });
-                        MoveJson.part(out, "preflight", preflight, ClusterReport::write);
-                        MoveJson.part(out, "outcome", result, ClusterReport::write);
-                    });
-                }
-            });
+            terminal.printEvenUnread(() -> Json.write(terminal.out(), out -> {
+                out.text("name", origin.toString()).text("end", end);
+                out.object("plan", () -> {
+                    SlotRanges.write(transfers, out);
+                    out.array("joining", joining, out::text).array("leaving", leaving, out::text);
+                });
+                out.objectOrNull("preflight", preflight, part -> write(part, out));
+                out.objectOrNull("outcome", result, part -> write(part, out));
+            }));
         }
     }
 
     private static void write(SlotPreflight found, Json out) {
         out.number("keys", found.keys()).number("bytes", found.bytes()).flag("sawAll", found.sawAll());
-        out.array(
+        out.objects(
                 "bigKeys",
                 found.bigKeys(),
-                big -> out.object(() -> out.key(big.key(), 0, big.key().length)
+                big -> out.key(big.key(), 0, big.key().length)
                         .text("type", big.type())
-                        .number("bytes", big.bytes())));
+                        .number("bytes", big.bytes()));
         MoveJson.writeFindings(found.findings(), out);
     }
 

@@ -31,6 +31,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +60,6 @@ import picocli.CommandLine.Spec;
             "It shows the plan, checks the servers and asks. Then it copies the keys while their old owners serve, switches all routers at once, and deletes the originals.",
             "Ctrl-C stops it without harm. If it was killed, run it again. Without a terminal and without --yes it only shows the plan and the checks."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise move -t topology.yaml --add cache-5 --address cache-5=redis://10.0.0.5:6379",
             "  clockwise move -t zk://zk-1/cache --replace cache-2=redis://10.0.0.9:6379 --throttle 20MB/s",
@@ -357,7 +357,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     private void printJson(TopologyName origin, String end) {
         if (json) {
-            terminal.printEvenUnread(() -> report.print(origin, end, terminal));
+            terminal.printEvenUnread(() -> Json.write(terminal.out(), out -> report.write(origin, end, out)));
         }
     }
 }

@@ -2,14 +2,12 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.plan.Plan;
-import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.mover.preflight.Finding;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.topology.json.Json;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the parts of {@code move --json}. A part that the command has not reached is null. */
@@ -35,50 +33,37 @@ final class MoveJson {
         return plan != null;
     }
 
-    void print(TopologyName origin, String end, Terminal terminal) {
-        try (Json json = new Json(terminal.out())) {
-            json.object(() -> {
-                json.text("name", origin.toString()).text("end", end);
-                part(json, "plan", plan, Plan::write);
-                part(json, "preflight", preflight, MoveJson::writePreflight);
-                part(json, "outcome", outcome, MoveJson::writeOutcome);
-            });
-        }
-    }
-
-    static <T> void part(Json json, String name, @Nullable T part, BiConsumer<T, Json> writer) {
-        if (part == null) {
-            json.nothing(name);
-        } else {
-            json.object(name, () -> writer.accept(part, json));
-        }
+    void write(TopologyName origin, String end, Json json) {
+        json.text("name", origin.toString()).text("end", end);
+        json.objectOrNull("plan", plan, part -> part.write(json));
+        json.objectOrNull("preflight", preflight, part -> writePreflight(part, json));
+        json.objectOrNull("outcome", outcome, part -> writeOutcome(part, json));
     }
 
     private static void writePreflight(Preflight preflight, Json json) {
         json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).flag("sawAll", preflight.sawAll());
-        json.array(
+        json.objects(
                 "bigKeys",
                 preflight.bigKeys(),
-                big -> json.object(() -> json.key(big.key(), 0, big.key().length)
+                big -> json.key(big.key(), 0, big.key().length)
                         .text("type", big.type())
                         .number("elements", big.elements())
                         .number("bytes", big.bytes())
-                        .number("heldMillis", millis(big.copyTime()))));
-        json.array(
+                        .number("heldMillis", millis(big.copyTime())));
+        json.objects(
                 "gains",
                 preflight.gains(),
-                gain -> json.object(() ->
-                        json.node("id", gain.node()).number("keys", gain.keys()).number("bytes", gain.bytes())));
+                gain -> json.node("id", gain.node()).number("keys", gain.keys()).number("bytes", gain.bytes()));
         writeFindings(preflight.findings(), json);
     }
 
     static void writeFindings(List<Finding> findings, Json json) {
-        json.array(
+        json.objects(
                 "findings",
                 findings,
-                finding -> json.object(() -> json.text("level", MoveText.level(finding))
+                finding -> json.text("level", MoveText.level(finding))
                         .text("name", finding.name())
-                        .text("text", finding.text())));
+                        .text("text", finding.text()));
     }
 
     private static void writeOutcome(Outcome outcome, Json json) {

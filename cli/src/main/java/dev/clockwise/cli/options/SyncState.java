@@ -115,19 +115,14 @@ public final class SyncState {
 
     /** Writes the field {@code replication}. It is null without a section. */
     public static void write(Revision revision, Json json) {
-        revision.replication()
-                .ifPresentOrElse(
-                        section -> json.object(
-                                "replication",
-                                () -> json.number("replicas", section.replicas())
-                                        .flag("fits", revision.replicationFits())
-                                        .number(
-                                                "unavailableShare",
-                                                unavailable(revision)
-                                                        .map(Unavailable::share)
-                                                        .orElse(0.0))
-                                        .array("members", section.members(), member -> write(member, json))),
-                        () -> json.nothing("replication"));
+        json.objectOrNull("replication", revision.replication().orElse(null), section -> {
+            double unavailableShare =
+                    unavailable(revision).map(Unavailable::share).orElse(0.0);
+            json.number("replicas", section.replicas())
+                    .flag("fits", revision.replicationFits())
+                    .number("unavailableShare", unavailableShare)
+                    .array("members", section.members(), member -> write(member, json));
+        });
     }
 
     /** Writes a member as an element of an array. */

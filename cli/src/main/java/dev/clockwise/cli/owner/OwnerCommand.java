@@ -31,7 +31,6 @@ import picocli.CommandLine.Parameters;
             "Prints the owner of each key: KEY<TAB>OWNER, or KEY<TAB>OWNER,SECOND,… with -n.",
             "Keys are arguments, or lines on standard input. A byte that would break the row is written like \\x09."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise owner --nodes cache-1,cache-2,cache-3 user:42",
             "  clockwise owner -t examples/four-caches.yaml -n 2 < keys.txt",
@@ -149,7 +148,7 @@ public final class OwnerCommand implements Callable<Integer> {
             if (lines == null) {
                 text.print(report);
             } else {
-                OwnerJson.print(report, placement.keyHash().space(), lines);
+                lines.object(() -> report.write(lines, placement.keyHash().space()));
             }
         }
 

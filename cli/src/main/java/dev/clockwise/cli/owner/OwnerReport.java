@@ -1,9 +1,12 @@
 package dev.clockwise.cli.owner;
 
+import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
+import dev.clockwise.Space;
 import dev.clockwise.cli.keys.Arguments;
+import dev.clockwise.topology.json.Json;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -33,5 +36,16 @@ record OwnerReport(
         Position at = Arguments.position(placement, argument);
         byte[] bytes = argument.getBytes(StandardCharsets.UTF_8);
         return new OwnerReport(bytes, 0, bytes.length, false, at, placement.ownersAt(at, copies));
+    }
+
+    void write(Json json, Space space) {
+        if (isKey) {
+            json.key(bytes, offset, length);
+        } else {
+            json.nothing("key");
+        }
+        json.node("owner", owners.isEmpty() ? Node.NONE : owners.get(0))
+                .array("owners", owners, node -> json.text(node.id()))
+                .position("position", space, position);
     }
 }

@@ -25,7 +25,6 @@ import picocli.CommandLine.Command;
             "Standard input is read where it is no terminal. A password is never an argument, which other users of the"
                     + " machine could see."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise password",
             "  openssl rand -base64 24 | tee secret.txt | clockwise password",

@@ -19,6 +19,7 @@ import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.OldValues;
@@ -26,6 +27,7 @@ import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +35,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,7 +53,6 @@ import picocli.CommandLine.Spec;
                     + " that places them. Nothing is changed without --apply.",
             "The verb move makes the same change on Redis nodes, and takes the keys along."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise plan examples/four-caches.yaml examples/five-caches.yaml",
             "  clockwise plan -t examples/weighted.yaml --remove small-1 --weight big-1=3",
@@ -63,9 +63,7 @@ import picocli.CommandLine.Spec;
             "Exit code 1 where keys move between nodes that did not change, or no key has an owner any more. Such a"
                     + " plan is not applied. With --apply, exit code 0 means that the file holds the new topology."
         })
-public final class PlanCommand implements Callable<Integer> {
-
-    private final Terminal terminal;
+public final class PlanCommand extends ReportCommand {
 
     /** A line for each file that was written. */
     private final List<String> written = new ArrayList<>();
@@ -128,11 +126,8 @@ public final class PlanCommand implements Callable<Integer> {
     @Mixin
     private RawOption raw = new RawOption();
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     public PlanCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     @Override
@@ -238,7 +233,7 @@ public final class PlanCommand implements Callable<Integer> {
     private void print(PlanReport report) {
         try {
             if (json) {
-                PlanJson.print(report, forecast, slots, terminal);
+                Json.write(terminal.out(), out -> PlanJson.write(report, forecast, slots, out));
                 terminal.out().flush();
                 written.forEach(terminal::report);
             } else {

@@ -1,11 +1,9 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.CopyMovement;
-import dev.clockwise.Share;
 import dev.clockwise.cli.load.LoadForecast;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
-import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
@@ -22,53 +20,40 @@ final class PlanJson {
         this.json = json;
     }
 
-    static void print(
-            PlanReport report, @Nullable LoadForecast load, @Nullable List<SlotTransfer> slots, Terminal terminal) {
-        try (Json json = new Json(terminal.out())) {
-            json.object(() -> {
-                if (slots != null) {
-                    SlotRanges.write(slots, json);
-                }
-                new PlanJson(report, json).body();
-                if (load != null) {
-                    load.write(json);
-                }
-            });
+    static void write(PlanReport report, @Nullable LoadForecast load, @Nullable List<SlotTransfer> slots, Json json) {
+        if (slots != null) {
+            SlotRanges.write(slots, json);
+        }
+        new PlanJson(report, json).body();
+        if (load != null) {
+            load.write(json);
         }
     }
 
     void body() {
         side("before", report.before());
         side("after", report.after());
-        json.array(
+        json.objects(
                 "changes",
                 report.changes().all(),
-                change -> json.object(() -> json.text("id", change.subject())
+                change -> json.text("id", change.subject())
                         .text("change", change.attribute())
                         .text("from", change.from())
-                        .text("to", change.to())));
+                        .text("to", change.to()));
         json.object(
                 "moved",
                 () -> amount(report.moved())
                         .count("ofKeys", report.keys() == 0 ? null : report.keys())
                         .text("method", report.method().toString()));
-        part("ideal", report.ideal());
-        Amount modulo = report.modulo();
-        if (modulo == null) {
-            json.nothing("modulo");
-        } else {
-            json.object("modulo", () -> amount(modulo));
-        }
+        json.share("ideal", report.ideal());
+        json.objectOrNull("modulo", report.modulo(), this::amount);
         json.object("needless", () -> amount(report.needless()));
-        json.array(
-                "flows",
-                report.flows(),
-                flow -> json.object(() -> {
-                    json.node("from", flow.from()).node("to", flow.to());
-                    amount(flow.amount());
-                }));
+        json.objects("flows", report.flows(), flow -> {
+            json.node("from", flow.from()).node("to", flow.to());
+            amount(flow.amount());
+        });
         json.count("arcs", report.arcs() == 0 ? null : report.movedArcs());
-        copies(report.copies());
+        json.objectOrNull("copies", report.copies(), this::copies);
         json.object("oldValues", () -> report.oldValues().write(json));
     }
 
@@ -89,32 +74,19 @@ final class PlanJson {
         return json.share(amount.share()).count("keys", amount.keys());
     }
 
-    private void copies(@Nullable CopyChange change) {
-        if (change == null) {
-            json.nothing("copies");
-            return;
-        }
+    private void copies(CopyChange change) {
         CopyMovement copies = change.movement();
-        json.object("copies", () -> {
-            json.number("replicas", copies.copies())
-                    .number("replicasBefore", change.before())
-                    .text("method", change.method().toString());
-            part("created", copies.created());
-            part("kept", copies.kept());
-            part("dropped", copies.dropped());
-            json.array(
-                    "nodes",
-                    copies.nodes(),
-                    each -> json.object(() -> {
-                        json.text("id", each.node().id());
-                        part("created", each.created());
-                        part("kept", each.kept());
-                        part("dropped", each.dropped());
-                    }));
+        json.number("replicas", copies.copies())
+                .number("replicasBefore", change.before())
+                .text("method", change.method().toString());
+        json.share("created", copies.created());
+        json.share("kept", copies.kept());
+        json.share("dropped", copies.dropped());
+        json.objects("nodes", copies.nodes(), each -> {
+            json.text("id", each.node().id());
+            json.share("created", each.created());
+            json.share("kept", each.kept());
+            json.share("dropped", each.dropped());
         });
-    }
-
-    private void part(String name, Share share) {
-        json.object(name, () -> json.share(share));
     }
 }

@@ -9,8 +9,6 @@ import dev.clockwise.server.page.Frame;
 import dev.clockwise.server.page.PageFiles;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,20 +27,14 @@ final class PlanPage {
     }
 
     String html(Movement drawn) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (Json json = new Json(out)) {
-            json.object(() -> json.object("frame", () -> new Frame(drawn, MOST_ARCS).write(json))
-                    .array("changes", report.changes().sentences(), json::text)
-                    .text("warning", report.warning())
-                    .array(
-                            "tables",
-                            List.copyOf(tables().entrySet()),
-                            table -> json.object(() -> {
-                                json.text("title", table.getKey());
-                                table.getValue().write(json);
-                            })));
-        }
-        return PageFiles.plan(out.toString(StandardCharsets.UTF_8));
+        String plan = Json.render(json -> json.object("frame", () -> new Frame(drawn, MOST_ARCS).write(json))
+                .array("changes", report.changes().sentences(), json::text)
+                .text("warning", report.warning())
+                .objects("tables", List.copyOf(tables().entrySet()), table -> {
+                    json.text("title", table.getKey());
+                    table.getValue().write(json);
+                }));
+        return PageFiles.plan(plan);
     }
 
     private Map<String, Table> tables() {

@@ -28,12 +28,12 @@ public final class SlotRanges {
 
     /** The field {@code slots} of the object that is open. */
     public static void write(List<SlotTransfer> transfers, Json json) {
-        json.array(
+        json.objects(
                 "slots",
                 transfers,
-                each -> json.object(() -> json.text("from", each.source())
+                each -> json.text("from", each.source())
                         .text("to", each.target())
                         .number("count", each.slots().size())
-                        .array("ranges", each.ranges(), json::text)));
+                        .array("ranges", each.ranges(), json::text));
     }
 }

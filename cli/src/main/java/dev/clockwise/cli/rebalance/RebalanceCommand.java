@@ -10,10 +10,10 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.Exit;
 import dev.clockwise.cli.terminal.Fault;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Wording;
-import java.util.concurrent.Callable;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,16 +29,14 @@ import picocli.CommandLine.Option;
             "Measures each node's load at running routers, and proposes weights that even it out.",
             "Without --admin it asks the router of this machine. It shows what would move, and the load that it expects afterwards. If one key is the cause, it says so. Nothing is changed without --move."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise rebalance -t topology.yaml",
             "  clockwise rebalance -t zk://zk-1/cache --admin https://router-1:7070,https://router-2:7070 --move",
             "",
             "Exit code 0 means that the load is even; 1 that it is not. With --move, the code is that of move. See docs/hot-keys.md."
         })
-public final class RebalanceCommand implements Callable<Integer> {
+public final class RebalanceCommand extends ReportCommand {
 
-    private final Terminal terminal;
     private final ToIntFunction<String[]> clockwise;
 
     @Option(
@@ -59,12 +57,9 @@ public final class RebalanceCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "With --move: do not ask.")
     private boolean yes;
 
-    @Option(names = "--json", description = "One JSON document.")
-    private boolean json;
-
     /** {@code clockwise} runs another verb, and returns its exit code. */
     public RebalanceCommand(Terminal terminal, ToIntFunction<String[]> clockwise) {
-        this.terminal = terminal;
+        super(terminal);
         this.clockwise = clockwise;
     }
 
@@ -81,11 +76,7 @@ public final class RebalanceCommand implements Callable<Integer> {
         MeasuredLoad load = routers.measure(topology, terminal);
         Placement present = TopologyOptions.place(terminal, topology);
         Proposal proposal = Phase.of(terminal, "looking for weights", () -> Proposal.of(present, load));
-        if (json) {
-            printJson(proposal);
-        } else {
-            printText(proposal);
-        }
+        print(() -> printText(proposal), out -> write(proposal, out));
         if (!move || proposal.verdict() != Proposal.Verdict.WEIGHTS) {
             return proposal.verdict() == Proposal.Verdict.BALANCED ? Exit.FINE : Exit.FOUND;
         }
@@ -116,17 +107,13 @@ public final class RebalanceCommand implements Callable<Integer> {
         }
     }
 
-    private void printJson(Proposal proposal) {
-        try (Json out = new Json(terminal.out())) {
-            out.object(() -> {
-                out.text("verdict", proposal.verdict().word()).text("reason", proposal.reason());
-                proposal.forecast().write(out);
-                out.object(
-                        "moved",
-                        () -> out.share(proposal.movement().moved())
-                                .text("method", proposal.movement().method().toString()));
-                out.text("command", command(proposal));
-            });
-        }
+    private void write(Proposal proposal, Json out) {
+        out.text("verdict", proposal.verdict().word()).text("reason", proposal.reason());
+        proposal.forecast().write(out);
+        out.object(
+                "moved",
+                () -> out.share(proposal.movement().moved())
+                        .text("method", proposal.movement().method().toString()));
+        out.text("command", command(proposal));
     }
 }

@@ -16,6 +16,7 @@ import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.json.Json;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +33,6 @@ import picocli.CommandLine.Spec;
             "It shows what is lost, and asks. Then each key keeps its best remaining copy, and all nodes are refilled. Every node must answer, even if it is empty.",
             "Without a terminal and without --yes it only reports. If it was stopped, run it again."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise recover -t topology.yaml",
             "  clockwise recover -t zk://zk-1/cache --yes --json",
@@ -137,7 +137,8 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private void printJson(String end, Loss loss, @Nullable Outcome outcome) {
         if (json) {
-            terminal.printEvenUnread(() -> RecoverJson.print(store, end, loss, outcome, terminal));
+            terminal.printEvenUnread(
+                    () -> Json.write(terminal.out(), out -> RecoverJson.write(store, end, loss, outcome, out)));
         }
     }
 }

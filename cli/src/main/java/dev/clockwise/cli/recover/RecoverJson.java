@@ -3,7 +3,6 @@ package dev.clockwise.cli.recover;
 import dev.clockwise.Method;
 import dev.clockwise.cli.options.SyncState;
 import dev.clockwise.cli.options.TopologyName;
-import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.move.Loss;
 import dev.clockwise.mover.move.Outcome;
 import dev.clockwise.topology.json.Json;
@@ -15,17 +14,9 @@ final class RecoverJson {
     private RecoverJson() {}
 
     /** {@code outcome} is null if no recovery has begun. */
-    static void print(TopologyName store, String end, Loss loss, @Nullable Outcome outcome, Terminal terminal) {
-        try (Json json = new Json(terminal.out())) {
-            json.object(() -> {
-                json.text("name", store.toString()).text("end", end).object("loss", () -> write(loss, json));
-                if (outcome == null) {
-                    json.nothing("outcome");
-                } else {
-                    json.object("outcome", () -> write(outcome, json));
-                }
-            });
-        }
+    static void write(TopologyName store, String end, Loss loss, @Nullable Outcome outcome, Json json) {
+        json.text("name", store.toString()).text("end", end).object("loss", () -> write(loss, json));
+        json.objectOrNull("outcome", outcome, present -> write(present, json));
     }
 
     private static void write(Loss loss, Json json) {

@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
             "Shows the health of a running fleet, its nodes, and the next command to run.",
             "Each router reports the share of the keys that it can read and write, and the cause of the rest."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise status",
             "  clockwise status --watch",
@@ -77,7 +76,9 @@ public final class StatusCommand implements Callable<Integer> {
             List<RouterStatus> routers = urls.stream().map(this::ask).toList();
             int exitCode =
                     routers.stream().mapToInt(RouterStatus::exitCode).max().orElseThrow();
-            Runnable print = json ? () -> printJson(routers, exitCode) : () -> printText(routers);
+            Runnable print = json
+                    ? () -> Json.write(terminal.out(), out -> write(routers, exitCode, out))
+                    : () -> printText(routers);
             if (!watch) {
                 terminal.printEvenUnread(print);
                 return exitCode;
@@ -117,15 +118,13 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private void printJson(List<RouterStatus> routers, int exitCode) {
-        try (Json out = new Json(terminal.out())) {
-            out.object(() -> out.flag("healthy", exitCode == Exit.FINE)
-                    .array(
-                            "routers",
-                            routers,
-                            router -> out.object(() -> out.text("admin", router.admin())
-                                    .text("error", router.error())
-                                    .raw("status", router.body()))));
-        }
+    private static void write(List<RouterStatus> routers, int exitCode, Json out) {
+        out.flag("healthy", exitCode == Exit.FINE)
+                .objects(
+                        "routers",
+                        routers,
+                        router -> out.text("admin", router.admin())
+                                .text("error", router.error())
+                                .raw("status", router.body()));
     }
 }

@@ -43,12 +43,12 @@ public final class Table {
                 .filter(c -> !heading(c).isEmpty())
                 .boxed()
                 .toList();
-        json.array(
+        json.objects(
                         "columns",
                         columns,
-                        c -> json.object(() -> json.text("heading", heading(c))
+                        c -> json.text("heading", heading(c))
                                 .flag("right", isRight(c))
-                                .array("cells", rows, row -> json.text(row.get(c)))))
+                                .array("cells", rows, row -> json.text(row.get(c))))
                 .array("notes", notes, json::text);
     }
 

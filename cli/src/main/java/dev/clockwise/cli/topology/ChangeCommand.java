@@ -178,10 +178,4 @@ abstract class ChangeCommand extends StoreCommand {
         }
         return consents();
     }
-
-    private void show(Runnable printing) {
-        if (!json) {
-            terminal.printEvenUnread(printing);
-        }
-    }
 }

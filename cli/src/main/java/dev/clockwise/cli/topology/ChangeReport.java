@@ -22,16 +22,10 @@ record ChangeReport(@Nullable Plan plan, @Nullable Long version, List<String> no
 
     @Override
     public void write(Json json) {
-        writePlan(
-                plan,
-                json.flag("applied", version != null).count("version", version).array("notes", notes, json::text));
-    }
 
-    static void writePlan(@Nullable Plan plan, Json json) {
-        if (plan == null) {
-            json.nothing("plan");
-        } else {
-            json.object("plan", () -> plan.write(json));
-        }
+        json.flag("applied", version != null)
+                .count("version", version)
+                .array("notes", notes, json::text)
+                .objectOrNull("plan", plan, present -> present.write(json));
     }
 }

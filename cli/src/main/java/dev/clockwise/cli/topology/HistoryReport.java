@@ -91,19 +91,14 @@ record HistoryReport(List<Step> steps) implements Report {
 
     @Override
     public void write(Json json) {
-        json.array(
-                "versions",
-                steps,
-                step -> json.object(() -> {
-                    writeHead(step.entry(), json);
-                    json.number("epoch", step.entry().revision().topology().epoch())
-                            .count(
-                                    "previous",
-                                    step.previous() == null
-                                            ? null
-                                            : step.previous().version());
-                    ChangeReport.writePlan(step.plan(), json);
-                }));
+        json.objects("versions", steps, step -> {
+            writeHead(step.entry(), json);
+            json.number("epoch", step.entry().revision().topology().epoch())
+                    .count(
+                            "previous",
+                            step.previous() == null ? null : step.previous().version());
+            json.objectOrNull("plan", step.plan(), plan -> plan.write(json));
+        });
     }
 
     static void writeHead(HistoryEntry entry, Json json) {

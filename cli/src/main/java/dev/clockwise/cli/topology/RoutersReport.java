@@ -49,15 +49,15 @@ record RoutersReport(String name, long version, Routers found) implements Report
     public void write(Json json) {
         json.number("version", version)
                 .number("answered", found.answered())
-                .array(
+                .objects(
                         "routers",
                         found.seen(),
-                        router -> json.object(() -> json.text("name", router.name())
+                        router -> json.text("name", router.name())
                                 .text("host", router.host())
                                 .text("since", router.since().toString())
                                 .number("nodes", router.nodes())
                                 .count("version", router.version())
-                                .text("state", word(router))))
+                                .text("state", word(router)))
                 .array("problems", found.problems(), json::text);
     }
 

@@ -71,10 +71,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
     public void write(Json json) {
         HistoryReport.writeHead(entry, json);
         writeTopology(entry.revision().topology(), json);
-        entry.revision()
-                .next()
-                .ifPresentOrElse(
-                        next -> json.object("next", () -> writeTopology(next, json)), () -> json.nothing("next"));
+        json.objectOrNull("next", entry.revision().next().orElse(null), next -> writeTopology(next, json));
     }
 
     private static void writeTopology(Topology topology, Json json) {
@@ -83,12 +80,12 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 .array("options", TopologyDocument.options(topology.rule()), json::text)
                 .number("replicas", topology.replicas())
                 .text("placementFingerprint", topology.placementFingerprint().toString())
-                .array(
+                .objects(
                         "nodes",
                         topology.nodes(),
-                        node -> json.object(() -> json.node("id", node)
+                        node -> json.node("id", node)
                                 .weight("weight", node.weight())
                                 .text("zone", node.zone())
-                                .text("address", PublicAddress.of(node))));
+                                .text("address", PublicAddress.of(node)));
     }
 }

@@ -2,15 +2,12 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.options.TopologyName;
 import dev.clockwise.cli.terminal.Phase;
+import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.json.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
 /** A verb that opens a store and prints a {@link Report}. */
-abstract class StoreCommand implements Callable<Integer> {
-
-    final Terminal terminal;
+abstract class StoreCommand extends ReportCommand {
 
     @Option(
             names = {"-t", "--topology"},
@@ -19,11 +16,8 @@ abstract class StoreCommand implements Callable<Integer> {
                     "What the routers follow: a file, zk://HOSTS/PATH or etcd://HOSTS/KEY. Default: that of a local clockwise up.")
     TopologyName store = TopologyName.UNSET;
 
-    @Option(names = "--json", description = "One JSON document.")
-    boolean json;
-
     StoreCommand(Terminal terminal) {
-        this.terminal = terminal;
+        super(terminal);
     }
 
     /** Returns the exit code. */
@@ -38,14 +32,7 @@ abstract class StoreCommand implements Callable<Integer> {
     }
 
     void print(Report report) {
-        terminal.printEvenUnread(() -> {
-            if (json) {
-                try (Json out = new Json(terminal.out())) {
-                    out.object(() -> report.write(out.text("name", store.toString())));
-                }
-            } else {
-                report.print(terminal);
-            }
-        });
+        terminal.printEvenUnread(() ->
+                print(() -> report.print(terminal), out -> report.write(out.text("name", store.toString()))));
     }
 }

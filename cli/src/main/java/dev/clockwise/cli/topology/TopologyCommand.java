@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
         name = "topology",
         description = "Shows and changes the topology that routers follow, and shows its history.",
         synopsisSubcommandLabel = "VERB",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise topology show -t zk://zk-1,zk-2,zk-3/cache --save next.yaml",
             "  clockwise topology apply -t zk://zk-1,zk-2,zk-3/cache next.yaml",

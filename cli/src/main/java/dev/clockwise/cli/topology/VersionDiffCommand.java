@@ -50,7 +50,9 @@ final class VersionDiffCommand extends StoreCommand {
 
         @Override
         public void write(Json json) {
-            ChangeReport.writePlan(plan, json.text("stateBefore", before.word()).text("stateAfter", after.word()));
+            json.text("stateBefore", before.word())
+                    .text("stateAfter", after.word())
+                    .object("plan", () -> plan.write(json));
         }
     }
 }

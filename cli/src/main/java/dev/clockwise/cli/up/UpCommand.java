@@ -59,7 +59,6 @@ import picocli.CommandLine.Option;
             "Keys with the same tag, as {u}:1 and {u}:2, have the same node where no topology says otherwise: in the demo,"
                     + " and in the ring of --nodes without --placement."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  clockwise up",
             "  clockwise up --open",

@@ -31,9 +31,7 @@ public final class ExplanationJson {
                 .flag("degraded", owners.isDegraded());
         Topology asked = explanation.topology();
         nodes(document, asked.nodes());
-        document.number("epoch", asked.epoch())
-                .text("placementFingerprint", asked.placementFingerprint().toString())
-                .text("documentFingerprint", asked.documentFingerprint().toString());
+        document.number("epoch", asked.epoch()).fingerprints(asked);
     }
 
     private static void key(Json document, Explanation explanation) {
@@ -78,13 +76,13 @@ public final class ExplanationJson {
     }
 
     private static void nodes(Json document, List<Node> nodes) {
-        document.array(
+        document.objects(
                 "nodes",
                 nodes,
-                node -> document.object(() -> document.text("id", node.id())
+                node -> document.text("id", node.id())
                         .text("state", node.isActive() ? "active" : "drained")
                         .weight("weight", node.weight())
                         .text("zone", node.zone())
-                        .text("address", PublicAddress.of(node))));
+                        .text("address", PublicAddress.of(node)));
     }
 }

@@ -1,15 +1,15 @@
 package dev.clockwise.topology.json;
 
+import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
-import java.io.FilterOutputStream;
-import java.io.IOException;
+import dev.clockwise.Topology;
+import dev.clockwise.topology.text.Wording;
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -26,32 +27,30 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class Json implements AutoCloseable {
 
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder().rootValueSeparator("\n").build();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .rootValueSeparator("\n")
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+            .build();
 
     private final JsonGenerator generator;
 
     /** A document that is written to an output, which stays open. */
     public Json(OutputStream out) {
-        this.generator = FACTORY.createGenerator(ObjectWriteContext.empty(), new KeepOpen(out));
+        this.generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out);
     }
 
-    /** Hides {@code close} and {@code flush} of the output, which outlives the generator. */
-    private static final class KeepOpen extends FilterOutputStream {
-        KeepOpen(OutputStream out) {
-            super(out);
+    /** Writes a document of one object. The output stays open. */
+    public static void write(OutputStream out, Consumer<Json> fields) {
+        try (Json json = new Json(out)) {
+            json.object(() -> fields.accept(json));
         }
+    }
 
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
+    /** Returns a document of one object. */
+    public static String render(Consumer<Json> fields) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        write(out, fields);
+        return out.toString(StandardCharsets.UTF_8);
     }
 
     /** An object whose fields the body writes. */
@@ -66,6 +65,16 @@ public final class Json implements AutoCloseable {
     public Json object(String name, Runnable body) {
         generator.writeName(name);
         return object(body);
+    }
+
+    /** Writes a field with an object for the value, or with null if there is no value. */
+    public <T> Json objectOrNull(String name, @Nullable T value, Consumer<T> fields) {
+        return value == null ? nothing(name) : object(name, () -> fields.accept(value));
+    }
+
+    /** Writes a field with an array that has one object for each item. */
+    public <T> Json objects(String name, List<T> items, Consumer<T> fields) {
+        return array(name, items, item -> object(() -> fields.accept(item)));
     }
 
     /** A field with an array, each element of which the consumer writes. */
@@ -156,9 +165,27 @@ public final class Json implements AutoCloseable {
         return number("share", share.toDouble()).text("shareExact", share.toFraction());
     }
 
+    /** Writes a field with an object that holds only a share. */
+    public Json share(String name, Share share) {
+        return object(name, () -> share(share));
+    }
+
+    /** Writes {@code maxOverMean}, {@code minOverMean} and {@code method}. */
+    public Json balance(Balance balance) {
+        return number("maxOverMean", balance.maxOverMean().toDouble())
+                .number("minOverMean", balance.minOverMean().toDouble())
+                .text("method", balance.method().toString());
+    }
+
+    /** Writes {@code placementFingerprint} and {@code documentFingerprint}. */
+    public Json fingerprints(Topology topology) {
+        return text("placementFingerprint", topology.placementFingerprint().toString())
+                .text("documentFingerprint", topology.documentFingerprint().toString());
+    }
+
     /** {@code key} as text, or {@code keyBase64} where it is not UTF-8. */
     public Json key(byte[] bytes, int offset, int length) {
-        String text = decode(bytes, offset, length);
+        String text = Wording.decode(bytes, offset, length);
         return text != null
                 ? text("key", text)
                 : text(
@@ -169,17 +196,6 @@ public final class Json implements AutoCloseable {
     /** A position as its space spells it, or null. */
     public Json position(String name, Space space, @Nullable Position position) {
         return text(name, position == null ? null : space.hex(position));
-    }
-
-    private static @Nullable String decode(byte[] bytes, int offset, int length) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes, offset, length))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
     }
 
     /** Hands what was written so far to the output. */

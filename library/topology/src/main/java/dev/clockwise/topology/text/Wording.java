@@ -22,7 +22,7 @@ public final class Wording {
     private Wording() {}
 
     /** The text of UTF-8 bytes; null where they are not UTF-8. */
-    private static @Nullable String decode(byte[] bytes, int offset, int length) {
+    public static @Nullable String decode(byte[] bytes, int offset, int length) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()

@@ -33,9 +33,7 @@ final class Answer {
     /** An object of JSON, whose fields the caller writes. */
     static Answer json(int status, Consumer<Json> fields) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (Json document = new Json(out)) {
-            document.object(() -> fields.accept(document));
-        }
+        Json.write(out, fields);
         return new Answer(status, JSON, out.toByteArray(), null, Map.of());
     }
 

@@ -56,13 +56,10 @@ final class ExplainPage implements Page {
                             .number("epoch", table.topology().epoch())
                             .text("policy", cluster.fleet().options().policy().word())
                             .text("servedBy", servedBy(cluster.router().server(table, key), facts))
-                            .array(
-                                    "owners",
-                                    states,
-                                    state -> document.object(() -> {
-                                        document.text("node", state.node().id());
-                                        state.write(document);
-                                    })));
+                            .objects("owners", states, state -> {
+                                document.text("node", state.node().id());
+                                state.write(document);
+                            }));
         });
     }
 

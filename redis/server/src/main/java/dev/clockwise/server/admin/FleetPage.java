@@ -49,11 +49,10 @@ final class FleetPage implements Page {
         Balance balance = cluster.shares().of(table);
         return Answer.json(200, json -> {
             json.text("cluster", cluster.name())
-                    .array(
+                    .objects(
                             "clusters",
                             served.clusters(),
-                            each -> json.object(
-                                    () -> json.text("name", each.name()).number("down", down(each))))
+                            each -> json.text("name", each.name()).number("down", down(each)))
                     .text(
                             "engine",
                             table.isCluster()
@@ -63,7 +62,7 @@ final class FleetPage implements Page {
                     .number("version", table.version())
                     .text("method", balance.method().toString())
                     .number("commandsPerSecond", Math.round(fleet.rate()))
-                    .array("headlines", Headline.of(fleet), each -> json.object(() -> write(json, each)));
+                    .objects("headlines", Headline.of(fleet), each -> write(json, each));
             nodes(json, fleet);
             work(json, fleet);
             hotKeys(json, fleet);
@@ -100,43 +99,34 @@ final class FleetPage implements Page {
                 .limit(MAX_NODES)
                 .toList();
         int[] place = {0};
-        json.number("nodeCount", fleet.rows().size())
-                .array(
-                        "nodes",
-                        listed,
-                        row -> json.object(() -> {
-                            NodeHistory.Figures figures = row.figures();
-                            ReplicaFacts replica = row.facts().replica();
-                            FleetProbe.Size size = row.size();
-                            json.text("id", row.node().id())
-                                    .weight("weight", row.node().weight())
-                                    .text("state", fleet.stateOf(row))
-                                    .text(
-                                            "sync",
-                                            replica == null
-                                                    ? null
-                                                    : replica.member().state().word())
-                                    .text(
-                                            "cause",
-                                            Wording.cut(
-                                                    fleet.faultOf(row)
-                                                            .map(Problem::detail)
-                                                            .orElse(row.facts().cause()),
-                                                    LONGEST_TEXT))
-                                    .number("trouble", FleetFacts.trouble(row, all))
-                                    .number("share", row.share())
-                                    .number("commandsPerSecond", Math.round(figures.rate()))
-                                    .number("errorsPerSecond", Math.ceil(10 * figures.errorRate()) / 10)
-                                    .count("keys", size == null ? null : size.keys())
-                                    .count("bytes", size == null ? null : size.bytes())
-                                    .count("limit", size == null || size.limit() == 0 ? null : size.limit())
-                                    .array(
-                                            "history",
-                                            place[0]++ < MAX_HISTORIES ? figures.history() : List.<Long>of(),
-                                            json::number);
-                            maybe(json, "times", FleetFacts.times(row, all));
-                            maybe(json, "p99Millis", figures.p99Millis());
-                        }));
+        json.number("nodeCount", fleet.rows().size()).objects("nodes", listed, row -> {
+            NodeHistory.Figures figures = row.figures();
+            ReplicaFacts replica = row.facts().replica();
+            FleetProbe.Size size = row.size();
+            json.text("id", row.node().id())
+                    .weight("weight", row.node().weight())
+                    .text("state", fleet.stateOf(row))
+                    .text(
+                            "sync",
+                            replica == null ? null : replica.member().state().word())
+                    .text(
+                            "cause",
+                            Wording.cut(
+                                    fleet.faultOf(row)
+                                            .map(Problem::detail)
+                                            .orElse(row.facts().cause()),
+                                    LONGEST_TEXT))
+                    .number("trouble", FleetFacts.trouble(row, all))
+                    .number("share", row.share())
+                    .number("commandsPerSecond", Math.round(figures.rate()))
+                    .number("errorsPerSecond", Math.ceil(10 * figures.errorRate()) / 10)
+                    .count("keys", size == null ? null : size.keys())
+                    .count("bytes", size == null ? null : size.bytes())
+                    .count("limit", size == null || size.limit() == 0 ? null : size.limit())
+                    .array("history", place[0]++ < MAX_HISTORIES ? figures.history() : List.<Long>of(), json::number);
+            maybe(json, "times", FleetFacts.times(row, all));
+            maybe(json, "p99Millis", figures.p99Millis());
+        });
     }
 
     private static void maybe(Json json, String name, @Nullable Double number) {
@@ -162,54 +152,53 @@ final class FleetPage implements Page {
         } else {
             json.nothing("move");
         }
-        json.array(
+        json.objects(
                 "refills",
                 fleet.rows().stream().filter(Row::isRefilled).limit(MAX_REFILLS).toList(),
-                row -> json.object(() -> json.text("node", row.node().id())
+                row -> json.text("node", row.node().id())
                         .number(
                                 "done",
                                 Objects.requireNonNull(row.facts().replica()).refilled())
-                        .number("total", fleet.expectedKeys(row))));
+                        .number("total", fleet.expectedKeys(row)));
     }
 
     private static void hotKeys(Json json, FleetFacts fleet) {
         HotKeyOptions options = fleet.cluster().hotKeyOptions();
         Instant now = Instant.now();
         json.flag("detect", options.detect())
-                .array(
+                .objects(
                         "keys",
                         fleet.keys().stream()
                                 .filter(key -> key.load().hotFor() != null)
                                 .toList(),
-                        key -> json.object(
-                                () -> HotPage.write(json, key, options.names() == HotKeyOptions.Names.SHOWN, now)));
+                        key -> HotPage.write(json, key, options.names() == HotKeyOptions.Names.SHOWN, now));
     }
 
     /** Each router of a Redis Cluster counts versions by itself, so they cannot be compared. */
     static void routers(Json json, FleetFacts fleet) {
         boolean compared = !fleet.table().isCluster();
         String own = fleet.cluster().fleet().options().nodes().name();
-        json.array(
+        json.objects(
                 "routers",
                 fleet.seen().routers().stream().limit(MAX_ROUTERS).toList(),
-                router -> json.object(() -> json.text("name", Wording.cut(router.name(), LONGEST_TEXT))
+                router -> json.text("name", Wording.cut(router.name(), LONGEST_TEXT))
                         .text("host", router.host())
                         .flag("own", router.name().equals(own))
                         .count("version", compared ? router.version() : null)
-                        .text("state", compared && !router.name().equals(own) ? word(router.state()) : null)));
+                        .text("state", compared && !router.name().equals(own) ? word(router.state()) : null));
     }
 
     private static void history(Json json, List<HistoryEntry> entries) {
         List<HistoryEntry> newestFirst = new ArrayList<>(entries);
         Collections.reverse(newestFirst);
-        json.array(
+        json.objects(
                 "history",
                 newestFirst,
-                entry -> json.object(() -> json.number("version", entry.version())
+                entry -> json.number("version", entry.version())
                         .text("when", entry.when().map(Instant::toString).orElse(null))
                         .text("who", Wording.cut(Wording.plain(entry.who()), LONGEST_TEXT))
                         .text("command", Wording.cut(Wording.plain(entry.command()), LONGEST_TEXT))
                         .text("state", entry.revision().state().word())
-                        .number("nodes", entry.revision().topology().nodes().size())));
+                        .number("nodes", entry.revision().topology().nodes().size()));
     }
 }

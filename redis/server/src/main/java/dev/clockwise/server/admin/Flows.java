@@ -47,11 +47,11 @@ record Flows(double moved, Method method, List<Part> parts) {
     void write(Json json) {
         json.number("moved", moved)
                 .text("method", method.toString())
-                .array(
+                .objects(
                         "flows",
                         parts,
-                        part -> json.object(() -> json.text("from", part.from())
+                        part -> json.text("from", part.from())
                                 .text("to", part.to())
-                                .number("share", part.share())));
+                                .number("share", part.share()));
     }
 }

@@ -42,13 +42,13 @@ final class HotPage implements Page {
                         .flag("detect", options.detect())
                         .text("names", shown ? "shown" : "hidden")
                         .flag("nearCache", options.nearCache() != null)
-                        .array(
+                        .objects(
                                 "nodes",
                                 nodes,
-                                node -> json.object(() -> json.text("id", node.id())
+                                node -> json.text("id", node.id())
                                         .number("commandsPerSecond", tenths(rates.getOrDefault(node.id(), 0.0)))
-                                        .count("sent", sent.getOrDefault(node.id(), 0L))))
-                        .array("keys", keys, key -> json.object(() -> write(json, key, shown, now))));
+                                        .count("sent", sent.getOrDefault(node.id(), 0L)))
+                        .objects("keys", keys, key -> write(json, key, shown, now)));
     }
 
     static void write(Json json, KeyFacts key, boolean shown, Instant now) {

@@ -42,11 +42,10 @@ final class LoadPage implements Page {
                         .number("epoch", table.topology().epoch())
                         .count("firstEpoch", firstEpochs.get(cluster.name()))
                         .text("method", balance.method().toString())
-                        .array(
+                        .objects(
                                 "nodes",
                                 balance.nodes(),
-                                each -> json.object(() -> json.text(
-                                                "id", each.node().id())
+                                each -> json.text("id", each.node().id())
                                         .text(
                                                 "state",
                                                 states.getOrDefault(each.node().id(), "connecting"))
@@ -54,6 +53,6 @@ final class LoadPage implements Page {
                                         .count(
                                                 "commands",
                                                 commands.getOrDefault(
-                                                        each.node().id(), 0L)))));
+                                                        each.node().id(), 0L))));
     }
 }

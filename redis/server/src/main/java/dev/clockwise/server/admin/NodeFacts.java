@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,20 +104,11 @@ record NodeFacts(
     /** Writes the facts as fields of the object that is open. */
     void write(Json document) {
         document.text("state", word()).text("cause", cause().isEmpty() ? null : cause());
-        Map<String, Integer> counts = new HashMap<>();
+        Map<String, Integer> counts = new TreeMap<>();
         connections.forEach(each -> counts.merge(each.state(), 1, Integer::sum));
-        document.object(
-                        "connections",
-                        () -> counts.keySet().stream()
-                                .sorted()
-                                .forEach(state -> document.number(state, counts.getOrDefault(state, 0))))
+        document.object("connections", () -> counts.forEach((state, count) -> document.number(state, count)))
                 .number("waiting", waiting())
                 .number("unanswered", unanswered());
-        if (replica == null) {
-            document.nothing("replication");
-        } else {
-            ReplicaFacts facts = replica;
-            document.object("replication", () -> facts.write(document));
-        }
+        document.objectOrNull("replication", replica, facts -> facts.write(document));
     }
 }

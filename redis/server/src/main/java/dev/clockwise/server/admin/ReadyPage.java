@@ -84,20 +84,17 @@ final class ReadyPage implements Page {
                         .text("reason", ready ? null : String.join("; ", reasons))
                         .number("nodes", nodes)
                         .number("up", nodes - missing)
-                        .array(
+                        .objects(
                                 "health",
                                 standings,
-                                each -> document.object(() -> each.health()
+                                each -> each.health()
                                         .write(document.text(
-                                                "cluster", each.cluster().name()))))
-                        .array(
-                                "missing",
-                                missing(standings),
-                                row -> document.object(() -> {
-                                    document.text("cluster", row.cluster().name())
-                                            .text("node", row.state().node().id());
-                                    row.state().write(document);
-                                })));
+                                                "cluster", each.cluster().name())))
+                        .objects("missing", missing(standings), row -> {
+                            document.text("cluster", row.cluster().name())
+                                    .text("node", row.state().node().id());
+                            row.state().write(document);
+                        }));
     }
 
     private static List<Standing> standings(List<ServedCluster> clusters) throws InterruptedException {

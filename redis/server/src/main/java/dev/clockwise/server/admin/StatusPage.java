@@ -32,8 +32,7 @@ final class StatusPage implements Page {
                 .orTimeout(NODE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failedOrLate -> null)
                 .join();
-        return Answer.json(
-                200, json -> json.array("clusters", asked, watch -> json.object(() -> write(json, watch.facts()))));
+        return Answer.json(200, json -> json.objects("clusters", asked, watch -> write(json, watch.facts())));
     }
 
     private static void write(Json json, FleetFacts fleet) {
@@ -45,8 +44,8 @@ final class StatusPage implements Page {
                                 : fleet.table().revision().storedReplicas() > 1 ? "replicated" : "standalone")
                 .number("version", fleet.table().version())
                 .object("health", () -> fleet.health().write(json))
-                .array("headlines", Headline.of(fleet), headline -> json.object(() -> FleetPage.write(json, headline)))
-                .array("nodes", fleet.rows(), row -> json.object(() -> writeNode(json, fleet, row)));
+                .objects("headlines", Headline.of(fleet), headline -> FleetPage.write(json, headline))
+                .objects("nodes", fleet.rows(), row -> writeNode(json, fleet, row));
         FleetPage.routers(json, fleet);
         FleetPage.work(json, fleet);
     }

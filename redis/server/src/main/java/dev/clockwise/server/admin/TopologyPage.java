@@ -40,19 +40,11 @@ final class TopologyPage implements Page {
                         .number("longestWaitMillis", fleet.waits().longest().toMillis())
                         .text("storeAway", fleet.storeAway())
                         .text("refused", fleet.refusal())
-                        .text(
-                                "placementFingerprint",
-                                topology.placementFingerprint().toString())
-                        .text(
-                                "documentFingerprint",
-                                topology.documentFingerprint().toString())
-                        .array(
-                                "nodes",
-                                states,
-                                state -> document.object(() -> {
-                                    document.text("id", state.node().id());
-                                    state.write(document);
-                                }))
+                        .fingerprints(topology)
+                        .objects("nodes", states, state -> {
+                            document.text("id", state.node().id());
+                            state.write(document);
+                        })
                         .object("oldValues", () -> cluster.oldValues().get().write(document))
                         .raw("document", TopologyDocument.write(shown(revision), DocumentFormat.JSON)));
     }

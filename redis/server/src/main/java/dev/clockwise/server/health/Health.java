@@ -52,15 +52,14 @@ public record Health(String method, List<Problem> problems) {
                 .number("readableShare", readable())
                 .number("writableShare", writable())
                 .text("method", method)
-                .array(
+                .objects(
                         "problems",
                         problems,
-                        problem -> json.object(
-                                () -> json.text("cause", problem.cause().label())
-                                        .node("node", problem.node())
-                                        .text("detail", problem.detail())
-                                        .number("unreadableShare", round(problem.unreadable()))
-                                        .number("unwritableShare", round(problem.unwritable()))));
+                        problem -> json.text("cause", problem.cause().label())
+                                .node("node", problem.node())
+                                .text("detail", problem.detail())
+                                .number("unreadableShare", round(problem.unreadable()))
+                                .number("unwritableShare", round(problem.unwritable())));
     }
 
     private static double round(double share) {

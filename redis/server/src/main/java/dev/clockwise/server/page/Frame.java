@@ -74,32 +74,26 @@ public final class Frame {
         json.text("layout", ring ? "ring" : "wheel")
                 .text("method", movement.method().toString())
                 .number("moved", movement.moved().toDouble())
-                .array(
-                        "nodes",
-                        ids,
-                        id -> json.object(() -> {
-                            json.text("id", id);
-                            side(json, "before", before.get(id));
-                            side(json, "after", after.get(id));
-                        }))
-                .array(
+                .objects("nodes", ids, id -> {
+                    json.text("id", id);
+                    side(json, "before", before.get(id));
+                    side(json, "after", after.get(id));
+                })
+                .objects(
                         "arcs",
                         ring ? ring() : wheel(),
-                        arc -> json.object(() -> json.number("from", rounded(arc.from))
+                        arc -> json.number("from", rounded(arc.from))
                                 .number("to", rounded(arc.to))
                                 .number("before", arc.before)
-                                .number("after", arc.after)));
+                                .number("after", arc.after));
     }
 
     private static void side(Json json, String name, Balance.@Nullable NodeShare node) {
-        if (node == null) {
-            json.nothing(name);
-        } else {
-            json.object(
-                    name,
-                    () -> json.number("share", node.share().toDouble())
-                            .number("asked", node.ideal().toDouble()));
-        }
+        json.objectOrNull(
+                name,
+                node,
+                owned -> json.number("share", owned.share().toDouble())
+                        .number("asked", owned.ideal().toDouble()));
     }
 
     private List<Drawn> ring() {

@@ -1,0 +1,34 @@
+package dev.clockwise.cli.terminal;
+
+import dev.clockwise.topology.json.Json;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Option;
+
+/** A verb that prints its result as text or, with {@code --json}, as one JSON document. */
+public abstract class ReportCommand implements Callable<Integer> {
+    protected final Terminal terminal;
+
+    @Option(names = "--json", description = "One JSON document.")
+    protected boolean json;
+
+    protected ReportCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    /** Prints the result in the requested format. */
+    protected void print(Runnable text, Consumer<Json> fields) {
+        if (json) {
+            Json.write(terminal.out(), fields);
+        } else {
+            text.run();
+        }
+    }
+
+    /** Prints text unless JSON was requested. A closed pipe does not stop the command. */
+    protected void show(Runnable text) {
+        if (!json) {
+            terminal.printEvenUnread(text);
+        }
+    }
+}
